@@ -44,9 +44,9 @@ final class Batches {
         this.mostBytes = Math.min(MOST_BYTES, keys.maxCommandBytes());
     }
 
-    /** Returns the size of a transaction that has only this write. */
-    static int bytesAlone(KvCommand write) {
-        return HEAD_BYTES + new Part(write, false).bytes();
+    /** Returns how many bytes this write needs at most when it is sent alone, by {@link #command}. */
+    static int bytesAlone(KvCommand write, boolean onlyIfAbsent) {
+        return HEAD_BYTES + new Part(write, onlyIfAbsent && !(write instanceof KvCommand.Put)).bytes();
     }
 
     /** @param onlyIfAbsent whether the write must fail if the key has a value */
@@ -116,7 +116,7 @@ final class Batches {
             throw Failure.usage(
                     "the key " + Progress.quoted(first.write().key()) + " and its value need "
                             + command(batch).encode().length + " bytes, more than raft.max-command-size of the nodes",
-                    "leave it out, or raise that setting on all nodes and for this client");
+                    "leave it out, or raise that setting on all nodes");
         }
     }
 

@@ -77,7 +77,8 @@ final class Selection {
                     "correct this record, or remove it");
         }
         Listed renamed = new Listed(key, pair.value(), pair.valueBytes(), ttlMillis);
-        long room = (long) maxValueBytes + Request.ROOM - Batches.bytesAlone(Import.command(renamed));
+        boolean onlyIfAbsent = options.conflicts() != Import.Conflicts.OVERWRITE;
+        long room = (long) maxValueBytes + Request.ROOM - Batches.bytesAlone(Import.command(renamed), onlyIfAbsent);
         if (room < 0) {
             throw BulkFailures.badInput(
                     reader.place() + ": the value of " + Progress.quoted(pair.key()) + " has " + pair.value().length

@@ -137,12 +137,10 @@ final class ImportTest {
     }
 
     @Test
-    void anExpiringPairWithoutRoomForItsConditionIsNotWritten() {
-        Batches batches = new Batches(store, Progress.of(output, "writing", 1));
-        batches.add(
-                new KvCommand.PutExpiring(new byte[KvCommand.MAX_KEY_BYTES], 1000, new byte[MAX_COMMAND_BYTES]), true);
+    void anExpiringPairWithoutRoomForItsConditionIsRefusedBeforeAnyWrite() {
+        String json = "{\"entries\":[{\"key\":\"a\",\"value\":\"v\"},{\"ttlMs\":1000,\"key\":\"" + "k".repeat(KvCommand.MAX_KEY_BYTES) + "\",\"value\":\"" + "v".repeat(MAX_COMMAND_BYTES) + "\"}]}";
 
-        assertThatThrownBy(batches::finish).hasMessageContaining("raft.max-command-size");
+        assertThatThrownBy(() -> run(json)).hasMessageContaining("are allowed");
         assertThat(store.machine.size()).isZero();
     }
 
@@ -176,8 +174,11 @@ final class ImportTest {
     }
 
     private String run(Stream<String> keys, String value) {
-        String json = keys.map(key -> "{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}")
-                .collect(Collectors.joining(",", "{\"entries\":[", "]}"));
+        return run(keys.map(key -> "{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}")
+                .collect(Collectors.joining(",", "{\"entries\":[", "]}")));
+    }
+
+    private String run(String json) {
         Import.Options options =
                 new Import.Options(new byte[0], Optional.empty(), Optional.empty(), Import.Conflicts.REFUSE, false);
         Console console = new Streams(output, Optional.empty(), Answer.Format.TABLE, Optional.empty());
