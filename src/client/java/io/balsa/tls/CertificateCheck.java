@@ -103,7 +103,8 @@ final class CertificateCheck {
                 trusted.stream().anyMatch(one -> one.getSubjectX500Principal().equals(last.getIssuerX500Principal()));
         String issuer = "its chain ends at the issuer " + last.getIssuerX500Principal();
         if (hasNamesake) {
-            return Optional.of(issuer + ", and the trusted authority of that name has another key; add the right one");
+            return Optional.of(issuer + ", and the trusted authority of that name has another key; take certificate"
+                    + " and trust store from the same authority");
         }
         return Optional.of(
                 OwnKey.hasSigned(last, last)

@@ -48,7 +48,8 @@ final class CliPageTest {
             A script quotes its words as a shell does, so `jq @sh`, Python's `shlex.quote` and `printf %q` can
             write them. Quotes may span lines, and `$'…'` has escapes. No variable is replaced, and `#` begins a
             comment only at the start of a line. A word that no such tool writes stays as typed: `{"a":1}`,
-            `name="x"`, `f('a')`, `C:\\data`. But quotes after a `/`, or after the `=` of an option, are a shell's.
+            `name="x"`, `f('a')`, `C:\\data`. Quotes after a `/`, or after the `=` of an option, are removed
+            as in a shell: `/srv/"my files"` is one word without quotes.
             A word that may be either, such as `name='x'` or `C:\\my\\ files`, ends the script with its line and
             column; put it in single quotes. Write `put -- KEY VALUE` if either may begin with a `-`.
 
@@ -88,7 +89,7 @@ final class CliPageTest {
 
             | what | limit |
             | --- | --- |
-            | a verb that asks all members waits after the first answer | 1 s; 3 s more for one that another hears |
+            | a verb that asks all members waits after the first answer | 1 s; 3 s more for a member known to be up |
             | `diagnose` waits for each further answer | 2 s |
             | after "unavailable", the client looks for the reason | 1 s for each step; none begins after 4 s |
             | `lock`, `elect` and `backup save` clean up after a signal | 15 s, besides the stop of a program |
