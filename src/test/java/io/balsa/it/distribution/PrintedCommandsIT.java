@@ -81,7 +81,7 @@ final class PrintedCommandsIT {
             if (block.startsWith(STATUS)) {
                 quickstart.showWhen(STATUS, Reports::isCalm);
             } else {
-                quickstart.show(block);
+                quickstart.showAsTyped(block);
             }
         }
         assertThat(nodes).hasSize(3).allMatch(Process::isAlive);

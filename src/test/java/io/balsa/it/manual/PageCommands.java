@@ -55,6 +55,11 @@ public record PageCommands(String page, Path folder, Placeholders names) {
         return check(words, run(block(words)));
     }
 
+    /** As {@link #show}, but with the real scripts and their default timeouts. */
+    public String showAsTyped(String words) throws Exception {
+        return check(words, outputOf(words, inBash(names.inTest(block(words)), Map.of())));
+    }
+
     /**
      * Waits until a command that only looks at the cluster reports the situation that the page describes, and compares
      * that very report. A second look might meet an election.
