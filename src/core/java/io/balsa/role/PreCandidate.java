@@ -118,7 +118,11 @@ final class PreCandidate extends Role {
 
     /** Becomes a follower again, because the server has learnt during its campaign that it must not campaign. */
     static Behavior<RaftMessage> giveUp(Server server) {
-        return Follower.inSameTerm(server, server.founding().allowsCampaign() ? "its history must get no leader now" : "it may not found the cluster yet");
+        return Follower.inSameTerm(
+                server,
+                server.founding().allowsCampaign()
+                        ? "its history must get no leader now"
+                        : "it may not found the cluster yet");
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {

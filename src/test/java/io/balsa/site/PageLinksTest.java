@@ -63,7 +63,9 @@ final class PageLinksTest {
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> manual = Files.list(MANUAL)) {
-            return Stream.concat(Stream.of(README), manual.filter(Files::isRegularFile)).sorted().toList();
+            return Stream.concat(Stream.of(README), manual.filter(Files::isRegularFile))
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -138,7 +138,8 @@ final class ImportTest {
 
     @Test
     void anExpiringPairWithoutRoomForItsConditionIsRefusedBeforeAnyWrite() {
-        String json = "{\"entries\":[{\"key\":\"a\",\"value\":\"v\"},{\"ttlMs\":1000,\"key\":\"" + "k".repeat(KvCommand.MAX_KEY_BYTES) + "\",\"value\":\"" + "v".repeat(MAX_COMMAND_BYTES) + "\"}]}";
+        String json = "{\"entries\":[{\"key\":\"a\",\"value\":\"v\"},{\"ttlMs\":1000,\"key\":\""
+                + "k".repeat(KvCommand.MAX_KEY_BYTES) + "\",\"value\":\"" + "v".repeat(MAX_COMMAND_BYTES) + "\"}]}";
 
         assertThatThrownBy(() -> run(json)).hasMessageContaining("are allowed");
         assertThat(store.machine.size()).isZero();

@@ -67,7 +67,16 @@ final class HttpRoutesIT {
     @Test
     void everyRouteAnswersAsThePageShows() throws Exception {
         // A leader gives a transfer up after one election timeout, which a busy machine must not use up.
-        nodes = new HttpNodes(folder.resolve("data"), 1, Map.of("raft.machines.faulty", Faulty.class.getName(), "raft.election-timeout.min", "3 s", "raft.election-timeout.max", "4 s"));
+        nodes = new HttpNodes(
+                folder.resolve("data"),
+                1,
+                Map.of(
+                        "raft.machines.faulty",
+                        Faulty.class.getName(),
+                        "raft.election-timeout.min",
+                        "3 s",
+                        "raft.election-timeout.max",
+                        "4 s"));
         HttpCommandsIT.start(nodes);
         values();
         sessionsAndLocks();
