@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Takes the Helm chart through the life of a cluster: src/test/kubernetes/scenario.sh [STEP ...]
 # It uses the Kubernetes that kubectl reaches, and needs Helm 4, a JDK, openssl 3, and a default StorageClass with 30
-# volumes for each tool.
+# volumes for each tool. On two cores each tool takes about an hour. Run nothing beside it, or writes pause too long.
 #
 # Without STEP these run, and the first failure ends the run:
 #   install upgrade bad-setting bad-image rollback no-majority lost-volume scale shrink certificates delete-all restore
