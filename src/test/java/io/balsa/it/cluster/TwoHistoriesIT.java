@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.Connection;
 import io.balsa.client.UnavailableException;
+import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
@@ -45,8 +46,7 @@ final class TwoHistoriesIT {
         today.stopAll();
         moveAside("unmounted");
 
-        LOST.forEach(today::start);
-        today.awaitLeader();
+        foundSecondHistory();
         today.start(SURVIVOR);
         awaitAlarm(SURVIVOR);
         Shell.Result diagnosis = nodes.verb("diagnose");
@@ -68,6 +68,16 @@ final class TwoHistoriesIT {
             assertThat(client.get("precious")).contains("of the release");
         }
         expectNoAnswerFromTheOtherHistory("node-2");
+    }
+
+    /** A leader is not enough: until its first commit, the new cluster has nothing to keep from the survivor. */
+    private void foundSecondHistory() throws Exception {
+        LOST.forEach(today::start);
+        String leader = today.awaitLeader();
+        FirstAnswer.await(today.raft(leader));
+        for (String id : LOST) {
+            nodes.awaitCaughtUp(id, leader);
+        }
     }
 
     /** The client inside the node reaches the recovered one, which leads. */
