@@ -101,7 +101,9 @@ final class CrashIT {
         verify();
     }
 
+    /** In CI, {@code SeedsTest} crashes followers under load, and {@code FaultsIT} kills a real one. */
     @Test
+    @Tag("soak")
     void theClusterGoesOnWhenAFollowerIsKilledUnderLoad() throws Exception {
         write(() -> nodes.kill(nodes.others(nodes.awaitLeader()).get(0)));
         complete();

@@ -27,8 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
  * The worst split brain: each of three processes is a Pekko Cluster by itself and wants to run the singleton, so only
  * the lease keeps them apart. The process that runs it is killed or paused, together with its node. {@code
  * -Dbalsa.singleton.rounds=50} is the long run.
+ *
+ * <p>In CI, {@code BalsaLeaseTest} refuses a second owner, {@link BackAfterOutageIT} stops a singleton that loses its
+ * lease, and {@code LockHoldersIT} kills and pauses holders.
  */
-@Tag("long")
+@Tag("soak")
 public final class SingletonLeaseIT {
     private static final int ROUNDS = Integer.getInteger("balsa.singleton.rounds", 1);
     private static final List<String> NAMES = List.of("0", "1", "2");

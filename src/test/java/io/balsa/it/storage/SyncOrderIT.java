@@ -71,7 +71,9 @@ final class SyncOrderIT {
         }
     }
 
+    /** In CI, {@code CostTest} counts the syncs under load, and {@code PredecessorFaultsTest} those of idle nodes. */
     @Test
+    @Tag("soak")
     void manyClientsShareASyncAndAnIdleNodeSyncsNothing() throws Exception {
         assumeTrue(Shell.run("sh", "-c", "command -v strace").code() == 0, "skipped, there is no strace here");
         try (NodeProcesses nodes = new NodeProcesses(folder, 2, NodeProcesses.NO_VERIFICATION)) {

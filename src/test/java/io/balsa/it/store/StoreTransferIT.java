@@ -16,8 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower needs a snapshot with several tables, while clients write and the leader takes newer snapshots. */
-@Tag("long")
+/**
+ * A follower needs a snapshot with several tables, while clients write and the leader takes newer snapshots. In CI,
+ * {@code SnapshotFilesTest} and {@code SnapshotRetentionTest} stand in, and {@link StoreFaultsIT} kills both sides.
+ */
+@Tag("soak")
 final class StoreTransferIT {
     /** Tables of the bulk have about 4 MiB. All other files are smaller than this. */
     private static final long LARGE = 3 << 20;
