@@ -38,7 +38,13 @@ final class LockHoldersIT {
     private static final long TIME_TO_LIVE = Long.getLong("balsa.holders.ttl", 6000);
 
     private static final List<String> HOLDERS = names("h", Integer.getInteger("balsa.holders.programs", 3));
-    private static final List<String> NODES = names("db", 3);
+
+    /** Only the holders have faults, so the short run needs only one node. */
+    private static final List<String> NODES = names("db", ROUNDS > 3 ? 3 : 1);
+
+    /** Without peers, a node whose name leads to loopback listens only there. */
+    private static final String REACHABLE = " -Dpekko.remote.artery.bind.hostname=0.0.0.0";
+
     private static final String ADDRESSES = NODES.stream()
             .map(node -> "pekko://raft@" + node + ":7051/user/raft")
             .collect(Collectors.joining(","));
@@ -64,10 +70,10 @@ final class LockHoldersIT {
         TreeMap<String, String> endpoints = new TreeMap<>();
         NODES.forEach(node -> endpoints.put(node, node + ":7051"));
         try (NamespaceHosts machines = NamespaceHosts.start(hosts);
-                NamedNodes nodes = new NamedNodes(folder, endpoints, "");
+                NamedNodes nodes = new NamedNodes(folder, endpoints, NODES.size() == 1 ? REACHABLE : "");
                 JavaPrograms programs = new JavaPrograms(folder)) {
             startNodes(nodes, machines);
-            nodes.awaitAllUp();
+            nodes.awaitLeader();
             playAll(machines, programs, nodes);
         }
         long[] sorted = waits.stream().mapToLong(wait -> wait).sorted().toArray();
