@@ -32,6 +32,7 @@ final class AlertsTest {
     @Tag("long")
     void alertsFireOnlyWhenTheyShould() throws Exception {
         promtool("test", "rules", "src/test/promtool/alerts.yml");
+        promtool("test", "rules", "src/test/promtool/long-outage.yml");
     }
 
     private void promtool(String what, String kind, String file) throws IOException, InterruptedException {
