@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code bin/certs.sh}, run from a shell. */
 @Tag("long")
 final class CertsIT {
+    /** Each keytool would spend half of its processor time on the optimizing compiler. */
+    private static final Map<String, String> QUICKLY =
+            Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+
     @TempDir
     private Path folder;
 
@@ -95,6 +100,6 @@ final class CertsIT {
         List<String> line =
                 new ArrayList<>(List.of(Shell.HOME.resolve("bin/certs.sh").toString(), "--dir", certs.toString()));
         line.addAll(List.of(words));
-        return Shell.run(line.toArray(String[]::new));
+        return Shell.run(QUICKLY, line.toArray(String[]::new));
     }
 }

@@ -102,6 +102,9 @@ final class Programs implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
+                "-XX:MetaspaceSize=96m",
+                "-XX:C1MaxInlineSize=10",
+                "-XX:C1MaxInlineLevel=2",
                 "-XX:TieredStopAtLevel=1"));
         command.addAll(launch);
         Stream.of(properties).map(property -> "--" + property).forEach(command::add);
