@@ -103,9 +103,15 @@ final class LanguagesIT {
                 NodeProcesses nodes = new NodeProcesses(
                         folder, 1, "storage { segment-size = 64 KiB, full-retry-interval = 200 ms }")) {
             nodes.set("node-1", "raft.data-dir = \"" + disk.folder() + "\"");
-            nodes.runFrom(Shell.HOME, german.environment(languages));
+            Map<String, String> variables = new HashMap<>(german.environment(languages));
+            variables.putAll(Shell.archiveOf("node"));
+            nodes.runFrom(Shell.HOME, variables);
             nodes.startAll();
             nodes.awaitLeader();
+            // The first commit saves the history, and a node that cannot do that ends.
+            assertThat(nodes.verb("put", "k", "first").code())
+                    .as(nodes.output())
+                    .isZero();
             List<Path> files = takeInodes(disk.folder());
 
             String value = "v".repeat(8000);
