@@ -44,7 +44,11 @@ final class Refill {
         node.recorder().adminRequested(request, "refill");
         Hello.Replica source = others.ofMembers().get(leader);
         if (source == null || node.committedConfiguration().formatLevel() < FormatLevel.FOURTH) {
-            return Answers.refused(request, Answers.OLD_FORMATS);
+            // A server that has just started or joined may not have learned the cluster's level yet.
+            boolean isBehind = node.peers().lastHello(leader).isEmpty()
+                    || !node.configuration().isMember(leader)
+                    || (source != null && node.commitIndex() < source.appliedIndex());
+            return isBehind ? Answers.notReady(request) : Answers.refused(request, Answers.OLD_FORMATS);
         }
         if (source.poisonIndex() != 0) {
             return Answers.refused(
