@@ -474,6 +474,13 @@
         </plugins>
       </build>
     </profile>
+    <!-- For bin/compare.sh: the drivers of other systems. -->
+    <profile>
+      <id>peers</id>
+      <modules>
+        <module>src/peers</module>
+      </modules>
+    </profile>
     <!-- The tests with processes need a shell and signals. src/test/pom.xml chooses among the others. -->
     <profile>
       <id>windows</id>

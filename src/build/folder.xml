@@ -21,6 +21,7 @@
       <outputDirectory>bin</outputDirectory>
       <excludes>
         <exclude>bench.sh</exclude>
+        <exclude>compare.sh</exclude>
         <exclude>fuzz.sh</exclude>
         <exclude>release.sh</exclude>
         <exclude>schedules.sh</exclude>

@@ -1,0 +1,94 @@
+package io.balsa.peers.run;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The three processes of a {@link Subject}. */
+public abstract class Nodes {
+    /** All ports are free, because the comparison has a network namespace of its own. */
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000);
+
+    private final Subject subject;
+    private final Place first;
+    private final Map<Place, Child> running = new HashMap<>();
+
+    protected Nodes(Subject subject) {
+        int port = NEXT_PORT.getAndAdd(10);
+        this.subject = subject;
+        this.first = new Place(1, port, Child.FOLDER.resolve("cluster-" + port));
+    }
+
+    protected abstract ProcessBuilder command(Place place) throws IOException;
+
+    protected abstract boolean leads(Place place) throws Exception;
+
+    public final Subject subject() {
+        return subject;
+    }
+
+    public final void start() throws IOException {
+        for (Place place : first.all()) {
+            start(place);
+        }
+    }
+
+    public final void start(Place place) throws IOException {
+        Files.createDirectories(place.folder());
+        running.put(place, new Child(subject.name() + " " + place.id(), command(place)));
+    }
+
+    public final Child at(Place place) {
+        return running.get(place);
+    }
+
+    /** Waits until all three nodes run and one of them leads. */
+    public final Place leader() throws Exception {
+        for (long end = System.nanoTime() + Child.LIMIT.toNanos(); System.nanoTime() - end < 0; Thread.sleep(100)) {
+            List<Place> leaders = leaders();
+            if (leaders.size() == 1) {
+                return leaders.get(0);
+            }
+        }
+        throw at(first).failure("has no leader");
+    }
+
+    private List<Place> leaders() throws Exception {
+        List<Place> leaders = new ArrayList<>();
+        for (Place place : first.all()) {
+            at(place).requireAlive();
+            if (leads(place)) {
+                leaders.add(place);
+            }
+        }
+        return leaders;
+    }
+
+    public final Place follower() throws Exception {
+        return first.all().get(leader().number() % 3);
+    }
+
+    /** The processor time of the three processes so far. */
+    public final Duration processorTime() {
+        return Turns.processorTime(running.values().stream().map(Child::handle));
+    }
+
+    /** Sends a signal to the three processes, such as STOP or CONT. */
+    public final void signal(String name) throws IOException, InterruptedException {
+        Child.run("kill -" + name + " "
+                + first.join(" ", place -> Long.toString(at(place).handle().pid())));
+    }
+
+    /** Ends the processes and removes their data. */
+    public final void remove() throws IOException, InterruptedException {
+        for (Child child : running.values()) {
+            child.kill();
+        }
+        new Child("rm", new ProcessBuilder("rm", "-r", first.clusterFolder().toString())).awaitSuccess();
+    }
+}

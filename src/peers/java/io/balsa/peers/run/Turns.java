@@ -1,0 +1,104 @@
+package io.balsa.peers.run;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Measures clusters one after the other, several times, and prints a table. */
+public final class Turns {
+    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final int MOST_LOOKS = 15;
+
+    private Turns() {}
+
+    /** One turn of one cluster. */
+    public interface Turn<T> {
+        Figures take(T cluster) throws Exception;
+    }
+
+    /** Every other round goes backwards, so that a machine that slows down favors no system. */
+    public static <T extends Nodes> void compare(String title, int rounds, List<T> clusters, Turn<T> turn)
+            throws Exception {
+        System.out.println("\n" + title);
+        Map<Nodes, List<Figures>> results = new LinkedHashMap<>();
+        List<T> order = new ArrayList<>(clusters);
+        for (int round = 0; round < rounds; round++) {
+            for (T cluster : order) {
+                awaitCalm();
+                results.computeIfAbsent(cluster, key -> new ArrayList<>()).add(turn.take(cluster));
+            }
+            Collections.reverse(order);
+        }
+        print(results);
+    }
+
+    /** Lets the cluster before finish compiling or compacting, which would take time from this turn. */
+    private static void awaitCalm() throws InterruptedException {
+        for (int look = 0; look < MOST_LOOKS; look++) {
+            Duration before = processorTime(ProcessHandle.current().children());
+            Thread.sleep(LOOK.toMillis());
+            if (processorTime(ProcessHandle.current().children()).minus(before).compareTo(LOOK.dividedBy(2)) <= 0) {
+                return;
+            }
+        }
+    }
+
+    public static Duration processorTime(Stream<ProcessHandle> processes) {
+        return processes
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** Prints a row for each cluster. The first is Balsa's. */
+    public static void print(Map<Nodes, List<Figures>> results) {
+        List<Figures> balsa = results.values().iterator().next();
+        Set<String> columns = balsa.get(0).columns();
+        printRow("", columns.stream());
+        results.forEach((cluster, turns) -> {
+            printRow(
+                    cluster.subject().name(),
+                    columns.stream()
+                            .map(column ->
+                                    median(column, turns) + (turns.equals(balsa) ? "" : ratios(column, balsa, turns))));
+            long failures = turns.stream().mapToLong(Figures::failures).sum();
+            if (failures > 0) {
+                printRow("", Stream.of(failures + " of its operations have FAILED"));
+            }
+        });
+    }
+
+    private static void printRow(String name, Stream<String> cells) {
+        String rest =
+                cells.map(cell -> String.format(Locale.ROOT, " %-25s", cell)).collect(Collectors.joining());
+        System.out.println(String.format(Locale.ROOT, "  %-13s%s", name, rest).stripTrailing());
+    }
+
+    private static String median(String column, List<Figures> turns) {
+        double median = middle(
+                turns.stream().mapToDouble(turn -> turn.of(column)).sorted().toArray());
+        return Double.isFinite(median) ? new BigDecimal(median, new MathContext(3)).toPlainString() : "-";
+    }
+
+    private static String ratios(String column, List<Figures> balsa, List<Figures> other) {
+        double[] ratios = IntStream.range(0, balsa.size())
+                .mapToDouble(
+                        turn -> balsa.get(turn).of(column) / other.get(turn).of(column))
+                .sorted()
+                .toArray();
+        return String.format(Locale.ROOT, " (%.2f, %.2f-%.2f)", middle(ratios), ratios[0], ratios[ratios.length - 1]);
+    }
+
+    private static double middle(double[] sorted) {
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}

@@ -1,0 +1,105 @@
+package io.balsa.peers.server;
+
+import io.balsa.peers.run.Child;
+import io.balsa.peers.run.Place;
+import io.balsa.peers.run.Subject;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.options.WatchOption;
+import io.vertx.core.Vertx;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/** The etcd on the path, with Balsa's timeouts. Its client is jetcd, and HTTP goes through its JSON gateway. */
+final class EtcdServers extends HttpServers {
+    private static final ByteSequence KEY = ByteSequence.from(NAME, StandardCharsets.UTF_8);
+    private static final Pattern LEADS = Pattern.compile("\"member_id\":\"(\\d+)\".*\"leader\":\"\\1\"");
+
+    /** The threads of all clients. */
+    private final Vertx vertx = Vertx.vertx();
+
+    EtcdServers(Subject subject) {
+        super(subject);
+    }
+
+    @Override
+    protected ProcessBuilder command(Place place) {
+        return new ProcessBuilder(
+                "etcd",
+                "--name=" + place.id(),
+                "--data-dir=" + place.folder().resolve("data"),
+                "--listen-client-urls=" + url(place),
+                "--advertise-client-urls=" + url(place),
+                "--listen-peer-urls=http://" + place.address(),
+                "--initial-advertise-peer-urls=http://" + place.address(),
+                "--initial-cluster=" + place.join(",", peer -> peer.id() + "=http://" + peer.address()),
+                "--heartbeat-interval=" + Place.HEARTBEAT,
+                "--election-timeout=" + Place.ELECTION_TIMEOUT,
+                "--logger=zap",
+                "--log-level=error");
+    }
+
+    @Override
+    protected boolean leads(Place place) {
+        return LEADS.matcher(send(place, new Request("POST", "/v3/maintenance/status", "{}"))
+                        .join()
+                        .orElse(""))
+                .find();
+    }
+
+    @Override
+    Request put(String key) {
+        return new Request(
+                "POST", "/v3/kv/put", "{\"key\":\"" + base64(key) + "\",\"value\":\"" + base64(VALUE) + "\"}");
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    Servers.Client connect(Place place) throws Exception {
+        io.etcd.jetcd.Client etcd = io.etcd.jetcd.Client.builder()
+                .endpoints(url(place))
+                .keepaliveWithoutCalls(false)
+                .useVertx()
+                .vertx(vertx)
+                .build();
+        return new EtcdClient(
+                etcd,
+                await(etcd.getLeaseClient().grant(Duration.ofDays(1).toSeconds()))
+                        .getID());
+    }
+
+    private static <T> T await(Future<T> answer) throws Exception {
+        return answer.get(Child.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private record EtcdClient(io.etcd.jetcd.Client etcd, long lease) implements Servers.Client {
+        @Override
+        public void acquireAndRelease() throws Exception {
+            ByteSequence held = await(etcd.getLockClient().lock(KEY, lease)).getKey();
+            await(etcd.getLockClient().unlock(held));
+        }
+
+        @Override
+        public void write() throws Exception {
+            await(etcd.getKVClient().put(KEY, ByteSequence.from(VALUE, StandardCharsets.UTF_8)));
+        }
+
+        @Override
+        public void watch(Runnable listener) throws Exception {
+            CompletableFuture<Void> created = new CompletableFuture<>();
+            etcd.getWatchClient()
+                    .watch(KEY, WatchOption.builder().withCreateNotify(true).build(), answer -> {
+                        created.complete(null);
+                        answer.getEvents().forEach(event -> listener.run());
+                    });
+            await(created);
+        }
+    }
+}

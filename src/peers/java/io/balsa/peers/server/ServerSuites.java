@@ -1,0 +1,153 @@
+package io.balsa.peers.server;
+
+import io.balsa.peers.run.Figures;
+import io.balsa.peers.run.Nodes;
+import io.balsa.peers.run.Place;
+import io.balsa.peers.run.Plan;
+import io.balsa.peers.run.Subject;
+import io.balsa.peers.run.Suite;
+import io.balsa.peers.run.Turns;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The suites with etcd and ZooKeeper, on the same clusters. */
+public final class ServerSuites {
+    private static final int RIVALS = 8;
+    private static final int WATCHERS = 1000;
+
+    /** The time for a node that has been started again to catch up and become idle. */
+    private static final Duration RECOVERY = Duration.ofSeconds(6);
+
+    private final Plan plan;
+    private final List<Servers> clusters = new ArrayList<>();
+    private final List<HttpServers> withHttp = new ArrayList<>();
+
+    public ServerSuites(Plan plan) {
+        this.plan = plan;
+    }
+
+    public void run() throws Exception {
+        for (Subject subject : plan.subjects(Suite.HTTP, Suite.LOCKS, Suite.IDLE, Suite.WATCH, Suite.FAILOVER)) {
+            start(subject);
+        }
+        if (plan.has(Suite.HTTP)) {
+            http();
+        }
+        if (plan.has(Suite.LOCKS)) {
+            locks();
+        }
+        if (plan.has(Suite.IDLE)) {
+            idle();
+        }
+        if (plan.has(Suite.WATCH)) {
+            watch();
+        }
+        if (plan.has(Suite.FAILOVER)) {
+            Turns.compare(
+                    "kill -9 of the leader, until the next commit", plan.turns(), withHttp, ServerSuites::failOver);
+        }
+        for (Servers cluster : clusters) {
+            cluster.remove();
+        }
+    }
+
+    private void start(Subject subject) throws Exception {
+        System.err.println("starting " + subject.name());
+        Servers cluster = Servers.of(subject);
+        cluster.start();
+        cluster.leader();
+        clusters.add(cluster);
+        if (cluster instanceof HttpServers http) {
+            withHttp.add(http);
+        }
+    }
+
+    private void http() throws Exception {
+        for (HttpServers cluster : withHttp) {
+            Duration time =
+                    cluster instanceof EtcdServers ? plan.turn() : plan.warmup().dividedBy(2); // etcd has no JVM
+            cluster.putMany(cluster.leader(), 32, time);
+            cluster.putMany(cluster.follower(), 32, time);
+        }
+        for (int connections : List.of(1, 32, 64)) {
+            Turns.compare(
+                    "HTTP PUT at the leader, connections: " + connections,
+                    plan.turns(),
+                    withHttp,
+                    cluster -> cluster.putMany(cluster.leader(), connections, plan.turn()));
+            Turns.compare(
+                    "HTTP PUT at a follower, connections: " + connections,
+                    plan.turns(),
+                    withHttp,
+                    cluster -> cluster.putMany(cluster.follower(), connections, plan.turn()));
+        }
+    }
+
+    private void locks() throws Exception {
+        Map<Servers, Crowd> crowds = new HashMap<>();
+        for (Servers cluster : clusters) {
+            crowds.put(cluster, new Crowd(cluster, RIVALS));
+            crowds.get(cluster).lock(RIVALS, plan.warmup().dividedBy(2));
+            crowds.get(cluster).lock(1, plan.warmup().dividedBy(2));
+        }
+        Turns.compare("acquire and release", plan.turns(), clusters, cluster -> crowds.get(cluster)
+                .lock(1, plan.turn()));
+        Turns.compare("hand-over of a lock among " + RIVALS + " clients", plan.turns(), clusters, cluster -> crowds.get(
+                        cluster)
+                .lock(RIVALS, plan.turn()));
+        for (Crowd crowd : crowds.values()) {
+            crowd.close();
+        }
+    }
+
+    private void watch() throws Exception {
+        Map<Servers, Crowd> crowds = new HashMap<>();
+        for (Servers cluster : clusters) {
+            crowds.put(cluster, new Crowd(cluster, WATCHERS));
+            crowds.get(cluster).watch();
+            crowds.get(cluster).write(plan.warmup().dividedBy(2));
+        }
+        Turns.compare("a write to " + WATCHERS + " watchers", plan.turns(), clusters, cluster -> crowds.get(cluster)
+                .write(plan.turn()));
+        for (Crowd crowd : crowds.values()) {
+            crowd.close();
+        }
+    }
+
+    /** Idle clusters do not disturb each other, so they take their turns at the same time. */
+    private void idle() throws InterruptedException {
+        System.out.println("\nan idle node");
+        Thread.sleep(RECOVERY.toMillis());
+        Map<Nodes, List<Figures>> results = new LinkedHashMap<>();
+        long millis = 2 * plan.turn().toMillis();
+        for (int turn = 0; turn < plan.turns(); turn++) {
+            List<Duration> before = clusters.stream().map(Nodes::processorTime).toList();
+            Thread.sleep(millis);
+            for (int i = 0; i < clusters.size(); i++) {
+                double used =
+                        clusters.get(i).processorTime().minus(before.get(i)).toMillis() / 3.0;
+                results.computeIfAbsent(clusters.get(i), key -> new ArrayList<>())
+                        .add(new Figures().with("% of a core", 100 * used / millis));
+            }
+        }
+        Turns.print(results);
+    }
+
+    private static Figures failOver(HttpServers cluster) throws Exception {
+        Place leader = cluster.leader();
+        Place survivor = cluster.follower();
+        cluster.awaitCommit(survivor);
+        long began = System.nanoTime();
+        cluster.at(leader).kill();
+        cluster.awaitCommit(survivor);
+        Figures figures = new Figures().with("ms", (System.nanoTime() - began) / 1e6);
+        cluster.start(leader);
+        cluster.awaitCommit(leader);
+        Thread.sleep(RECOVERY.toMillis());
+        return figures;
+    }
+}

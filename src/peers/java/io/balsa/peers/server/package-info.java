@@ -1,0 +1,2 @@
+/** Servers under the load of their clients. */
+package io.balsa.peers.server;

@@ -1,0 +1,11 @@
+<configuration>
+  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %level %logger{0}: %msg%n%ex{3}</pattern>
+    </encoder>
+  </appender>
+  <root level="ERROR">
+    <appender-ref ref="out"/>
+  </root>
+</configuration>
