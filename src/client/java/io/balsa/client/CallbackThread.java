@@ -43,7 +43,11 @@ final class CallbackThread {
     /** The bytes of memory that a waiting answer takes in addition to its content. */
     private static final int OVERHEAD = 128;
 
+    /** With this many waiting answers, the calls of their callbacks are gathered. Fewer are not worth a timer. */
+    private static final int BATCH = 4;
+
     private final long maxBytes;
+    private final CallGathering gathering;
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final Deque<Answer<?>> waiting = new ArrayDeque<>();
     private volatile long waitingBytes;
@@ -73,6 +77,7 @@ final class CallbackThread {
                 OwnThreads.withLoader(loader, this::completeAll);
             } finally {
                 CURRENT.remove();
+                gathering.end();
             }
         }
 
@@ -162,7 +167,8 @@ final class CallbackThread {
     /**
      * @param maxBytes the size of the waiting answers above which this object {@link #isFull}
      */
-    CallbackThread(long maxBytes) {
+    CallbackThread(long maxBytes, CallGathering gathering) {
+        this.gathering = gathering;
         this.maxBytes = maxBytes;
     }
 
@@ -226,6 +232,9 @@ final class CallbackThread {
         synchronized (this) {
             waiting.add(answer);
             waitingBytes = waitingBytes + answer.bytes();
+            if (waiting.size() == BATCH) {
+                gathering.begin();
+            }
             if (turn != null) {
                 checkLater();
                 return;

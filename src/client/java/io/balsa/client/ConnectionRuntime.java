@@ -78,7 +78,7 @@ public final class ConnectionRuntime {
 
     /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
     public Connection forProgram() {
-        CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes());
+        CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering());
         return newConnection(shared, Optional.of(thread));
     }
 

@@ -213,7 +213,9 @@ final class HttpTransport implements Transport {
     }
 
     private void sendPending(long now) {
-        requestQueue.drainTo(dispatcher.sendQueue());
+        if (!requestQueue.gathering().letsClientWait(now) || pendingClose.isPresent()) {
+            requestQueue.drainTo(dispatcher.sendQueue());
+        }
         pendingClose.filter(answer -> dispatcher.mayCloseSession()).ifPresent(this::closeOwnSession);
         tunnel.refusal().ifPresent(this::refuseAll);
         boolean needed = !dispatcher.isIdle() || !adminRequests.isIdle() || !subscriptions.isIdle();

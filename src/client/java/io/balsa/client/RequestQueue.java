@@ -37,6 +37,7 @@ public final class RequestQueue {
     private final long timeout;
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicReference<Call> newest = new AtomicReference<>();
+    private final CallGathering gathering = new CallGathering(CallGathering.LONGEST, this::wakeIfNeeded);
     private volatile Runnable waker = () -> {};
     private volatile String closedReason = IN_ORDER;
     private volatile boolean closingInOrder;
@@ -165,6 +166,17 @@ public final class RequestQueue {
         waker = newWaker;
     }
 
+    private void wakeIfNeeded() {
+        Call last = newest.get();
+        if (last != null && last != CLOSED) {
+            waker.run();
+        }
+    }
+
+    CallGathering gathering() {
+        return gathering;
+    }
+
     /** Moves all calls to the send queue, in the order in which they were added. */
     public void drainTo(SendQueue sendQueue) {
         // The calls are taken in one atomic step, because another thread may close the queue at any moment.
@@ -247,7 +259,7 @@ public final class RequestQueue {
             return;
         }
         Call before = push(call);
-        if (before == null) {
+        if (before == null && !gathering.isUnderWay()) {
             waker.run();
         } else if (before == CLOSED) {
             release(call.cost());

@@ -296,7 +296,9 @@ final class ClientActor {
 
     /** Sends waiting requests, and starts the timer if any request is open. */
     private Behavior<Command> sendPending() {
-        requestQueue.drainTo(dispatcher.sendQueue());
+        if (!requestQueue.gathering().letsClientWait(adminRequests.nanos()) || pendingClose.isPresent()) {
+            requestQueue.drainTo(dispatcher.sendQueue());
+        }
         dispatcher.sendPending(adminRequests);
         pendingClose.filter(request -> dispatcher.mayCloseSession()).ifPresent(this::closeOwnSession);
         boolean idle = dispatcher.isIdle() && adminRequests.isIdle() && subscriptions.isIdle();

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 final class CallbackThreadTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final CallbackThread callbacks = new CallbackThread(10_000);
+    private final CallbackThread callbacks =
+            new CallbackThread(10_000, new CallGathering(CallGathering.LONGEST, () -> {}));
 
     @Test
     void callbacksRunInTheOrderOfTheAnswersAndNotOnTheAnsweringThread() {
