@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.balsa.InternalApi;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.ByteBufferSerializer;
@@ -20,7 +21,7 @@ import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
  * messages and stored events with them.
  */
 @InternalApi
-public final class MessageSerializer extends PekkoInternals.Jackson {
+public final class MessageSerializer extends PekkoInternals.Jackson implements ByteBufferSerializer {
     /** The package of all messages. They are sealed, so no class elsewhere is one. */
     private static final String MESSAGES = "io.balsa.protocol.";
 
@@ -31,13 +32,19 @@ public final class MessageSerializer extends PekkoInternals.Jackson {
     private static final int DEEPEST = 32;
 
     private final PekkoInternals.Jackson strict;
+    private final FrequentMessages frequent;
+    private final boolean compresses;
 
     /** Called by Pekko. */
     public MessageSerializer(ExtendedActorSystem system, String binding) {
         super(system, binding, JacksonObjectMapperProvider.get(system).getOrCreate(binding, format(binding)));
-        SelfTest.require("read its messages strictly", () -> !ByteBufferSerializer.class.isAssignableFrom(getClass()));
         ObjectMapper own = JacksonObjectMapperProvider.get(system).create(binding, format(binding));
         strict = new PekkoInternals.Jackson(system, SETTINGS, makeStrict(own));
+        frequent = new FrequentMessages(mapper(), own);
+        compresses = !JacksonObjectMapperProvider.configForBinding(
+                        binding, system.settings().config())
+                .getString("compression.algorithm")
+                .equals("off");
     }
 
     /** Pekko's default is JSON, also for {@code jackson-cbor-264}. */
@@ -63,6 +70,25 @@ public final class MessageSerializer extends PekkoInternals.Jackson {
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
         return manifest.startsWith(MESSAGES) ? strict.fromBinary(bytes, manifest) : super.fromBinary(bytes, manifest);
+    }
+
+    @Override
+    public Object fromBinary(ByteBuffer buffer, String manifest) {
+        if (FrequentMessages.isOne(buffer, manifest)) {
+            return frequent.read(buffer, manifest);
+        }
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return fromBinary(bytes, manifest);
+    }
+
+    @Override
+    public void toBinary(Object message, ByteBuffer buffer) {
+        if (FrequentMessages.isOne(message) && !compresses) {
+            frequent.write(message, buffer);
+        } else {
+            buffer.put(toBinary(message));
+        }
     }
 
     /** Creates Jackson's reader and writer for a message. Jackson would create each at its first use, which is slow. */

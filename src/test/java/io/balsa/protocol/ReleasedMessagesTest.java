@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.balsa.released.Release;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -57,8 +58,7 @@ final class ReleasedMessagesTest {
 
     private static Object read(Release release, SentMessage sent) throws IOException {
         try {
-            return WIRE.deserialize(sent.bytes(), sent.serializer(), sent.manifest())
-                    .get();
+            return WIRE.deserializeByteBuffer(ByteBuffer.wrap(sent.bytes()), sent.serializer(), sent.manifest());
         } catch (Exception e) {
             return fail(advice(release, sent), e);
         }

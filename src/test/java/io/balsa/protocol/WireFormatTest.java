@@ -3,13 +3,23 @@ package io.balsa.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.model.EntryId;
+import io.balsa.model.NodeId;
+import io.balsa.model.Sender;
+import io.balsa.platform.MessageSerializer;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
+import java.io.IOException;
 import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
+import java.nio.BufferOverflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +28,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With a node's configuration, another process receives exactly what was sent. */
 final class WireFormatTest {
     static final ActorTestKit KIT = ActorTestKit.create("wire", config("jackson-cbor"));
+    private static final int HEADER = 28;
     private static final EntryId LAST = new EntryId(7, 3);
 
     static Stream<Object> messages() {
@@ -42,6 +54,69 @@ final class WireFormatTest {
                 .usingRecursiveComparison()
                 .withEqualsForType(Object::equals, probe().getClass())
                 .isEqualTo(message);
+    }
+
+    @ParameterizedTest
+    @MethodSource("messages")
+    void arterysBuffersGetTheSameBytes(Object message) throws NotSerializableException {
+        Serialization wire = SerializationExtension.get(KIT.system());
+        ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .position(HEADER);
+
+        Serialization$.MODULE$.withTransportInformation(wire.system(), () -> {
+            serializer(KIT).toBinary(message, buffer);
+            return buffer;
+        });
+
+        assertThat(buffer.flip().position(HEADER)).isEqualTo(ByteBuffer.wrap(encoded(message)));
+        assertThat(encoded(wire.deserializeByteBuffer(
+                        buffer, serializer(KIT).identifier(), serializer(KIT).manifest(message))))
+                .isEqualTo(encoded(message));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 60_000})
+    void entriesThatDoNotFitAreReportedAsArteryExpects(int bytes) {
+        assertThatThrownBy(() -> serializer(KIT).toBinary(append(bytes), ByteBuffer.allocate(bytes)))
+                .isInstanceOf(BufferOverflowException.class);
+    }
+
+    @Test
+    void aBufferIsReadStrictly() throws IOException {
+        CBORMapper cbor = new CBORMapper();
+        ObjectNode fields = (ObjectNode) cbor.readTree(encoded(append(1)));
+        fields.remove("leaderCommit");
+        ByteBuffer sent = ByteBuffer.wrap(cbor.writeValueAsBytes(cbor.convertValue(fields, Object.class)));
+
+        assertThatThrownBy(() -> serializer(KIT).fromBinary(sent, AppendEntries.Request.class.getName()))
+                .isInstanceOf(UncheckedIOException.class)
+                .hasMessageContaining("leaderCommit");
+    }
+
+    @Test
+    void entriesAreCompressedIfTheUserAsksForIt() {
+        Config gzip =
+                ConfigFactory.parseString("pekko.serialization.jackson.jackson-cbor.compression.algorithm = gzip");
+        ActorTestKit other = ActorTestKit.create("compressing", gzip.withFallback(config("jackson-cbor")));
+        ByteBuffer buffer = ByteBuffer.allocate(1000);
+        try {
+            serializer(other).toBinary(append(60_000), buffer);
+        } finally {
+            other.shutdownTestKit();
+        }
+
+        assertThat(encoded(serializer(KIT).fromBinary(buffer.flip(), AppendEntries.Request.class.getName())))
+                .isEqualTo(encoded(append(60_000)));
+    }
+
+    private static AppendEntries.Request append(int bytes) {
+        Sender sender = new Sender("c", "main", NodeId.of("n1"), NodeId.of("n2"), 1, 0);
+        return new AppendEntries.Request(sender, 3, LAST, new byte[bytes], 7, 1);
+    }
+
+    private static MessageSerializer serializer(ActorTestKit kit) {
+        return (MessageSerializer) SerializationExtension.get(kit.system()).findSerializerFor(append(0));
     }
 
     @Test

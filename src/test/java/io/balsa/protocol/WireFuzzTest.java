@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.balsa.fuzz.Mutations;
 import java.io.ByteArrayOutputStream;
 import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,9 +62,18 @@ final class WireFuzzTest {
         boolean ours = kind < MESSAGES.size();
         String name = ours ? MESSAGES.get(kind).getClass().getName() : FOREIGN.get(kind - MESSAGES.size());
         byte[] body = Arrays.copyOfRange(bytes, 1, bytes.length);
-        Object arrived = WIRE.deserialize(body, FORMAT, name).getOrElse(() -> null);
+        Object arrived = asArteryReads(body, name);
         if (arrived != null && !(ours && MESSAGES.get(kind).getClass().isInstance(arrived))) {
             throw new IllegalStateException(name + " came out of bytes: " + arrived);
+        }
+    }
+
+    /** Returns null for bytes that are refused. */
+    private static Object asArteryReads(byte[] body, String name) {
+        try {
+            return WIRE.deserializeByteBuffer(ByteBuffer.wrap(body), FORMAT, name);
+        } catch (Exception refused) {
+            return null;
         }
     }
 
