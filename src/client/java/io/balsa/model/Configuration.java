@@ -179,7 +179,7 @@ public record Configuration(
                 return Optional.of(voter);
             }
         }
-        return voters.stream().filter(voter -> !voter.equals(node)).findFirst();
+        return voters.isEmpty() || voters.first().equals(node) ? Optional.empty() : Optional.of(voters.first());
     }
 
     /**

@@ -26,6 +26,8 @@ public final class Entries implements Iterable<LogEntry> {
     private final int[] starts;
     private final int from;
     private final int until;
+    private final EntryId first;
+    private final EntryId last;
 
     /**
      * @param starts the offset of every entry, and after the last one the offset of its end
@@ -37,6 +39,8 @@ public final class Entries implements Iterable<LogEntry> {
         this.starts = starts;
         this.from = from;
         this.until = until;
+        this.first = isEmpty() ? EntryId.NONE : idAt(from);
+        this.last = count() <= 1 ? first : idAt(until - 1);
     }
 
     /** Encodes consecutive entries. */
@@ -134,12 +138,12 @@ public final class Entries implements Iterable<LogEntry> {
 
     /** The id of the first entry; {@link EntryId#NONE} when empty. */
     public EntryId first() {
-        return isEmpty() ? EntryId.NONE : idAt(from);
+        return first;
     }
 
     /** The id of the last entry; {@link EntryId#NONE} when empty. */
     public EntryId last() {
-        return isEmpty() ? EntryId.NONE : idAt(until - 1);
+        return last;
     }
 
     public boolean contains(long index) {
@@ -153,7 +157,7 @@ public final class Entries implements Iterable<LogEntry> {
 
     /** Decodes the entry at {@code index}, which must be in the block. */
     public LogEntry entry(long index) {
-        return entryAt(slot(index));
+        return entryAt(slot(index), block.duplicate());
     }
 
     /**
@@ -163,7 +167,7 @@ public final class Entries implements Iterable<LogEntry> {
     public void forEachConfiguration(BiConsumer<Long, Configuration> action) {
         for (int slot = from; slot < until; slot++) {
             if (EntryCodec.isReconfigureAt(block, starts[slot])) {
-                LogEntry entry = entryAt(slot);
+                LogEntry entry = entryAt(slot, block.duplicate());
                 action.accept(entry.index(), ((Payload.Reconfigure) entry.payload()).configuration());
             }
         }
@@ -226,6 +230,7 @@ public final class Entries implements Iterable<LogEntry> {
     @Override
     public Iterator<LogEntry> iterator() {
         return new Iterator<>() {
+            private final ByteBuffer cursor = block.duplicate();
             private int next = from;
 
             @Override
@@ -238,7 +243,7 @@ public final class Entries implements Iterable<LogEntry> {
                 if (next >= until) {
                     throw new NoSuchElementException();
                 }
-                return entryAt(next++);
+                return entryAt(next++, cursor);
             }
         };
     }
@@ -259,12 +264,12 @@ public final class Entries implements Iterable<LogEntry> {
         return new EntryId(EntryCodec.indexAt(block, starts[slot]), EntryCodec.termAt(block, starts[slot]));
     }
 
-    private LogEntry entryAt(int slot) {
-        return EntryCodec.read(block, starts[slot], starts[slot + 1] - starts[slot]);
+    private LogEntry entryAt(int slot, ByteBuffer cursor) {
+        return EntryCodec.read(cursor.limit(starts[slot + 1]), starts[slot]);
     }
 
     private int slot(long index) {
-        long slot = from + index - EntryCodec.indexAt(block, starts[from]);
+        long slot = from + index - first.index();
         Invariant.check(!isEmpty() && slot >= from && slot < until, "index %s is not in the block %s", index, this);
         return (int) slot;
     }

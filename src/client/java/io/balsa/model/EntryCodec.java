@@ -113,17 +113,18 @@ final class EntryCodec {
     }
 
     /**
+     * Reads the entry from {@code at} to the buffer's limit, and moves the buffer's position.
+     *
      * @throws CorruptEntryException when the payload is not valid
      * @throws UnknownEntryException when the entry is of a kind that a newer version has added
      */
-    static LogEntry read(ByteBuffer block, int at, int size) {
+    static LogEntry read(ByteBuffer block, int at) {
         EntryId id = new EntryId(indexAt(block, at), termAt(block, at));
-        ByteBuffer in = block.duplicate().limit(at + size).position(at + KIND_AT);
         if (block.get(at + KIND_AT) > NEWEST_KIND) {
             throw new UnknownEntryException(id, block.get(at + KIND_AT));
         }
         try {
-            return new LogEntry(id, block.getLong(at + TIME_AT), readPayload(in));
+            return new LogEntry(id, block.getLong(at + TIME_AT), readPayload(block.position(at + KIND_AT)));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new CorruptEntryException("entry " + id + " has a valid checksum but no valid payload", e);
         }

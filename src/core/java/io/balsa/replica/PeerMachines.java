@@ -12,6 +12,7 @@ import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
 import io.balsa.role.state.Node;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,9 @@ final class PeerMachines {
     void compare() {
         SortedMap<NodeId, List<String>> members = new TreeMap<>();
         others.ofMembers().forEach((id, replica) -> members.put(id, namedBy(replica, own, typed)));
+        if (alarm.isEmpty() && Collections.frequency(members.values(), own) == members.size()) {
+            return; // they were equal and still are, as after nearly every greeting
+        }
         members.put(node.id(), own);
         Set<String> nowPaused = new HashSet<>();
         List<String> problems = new ArrayList<>();

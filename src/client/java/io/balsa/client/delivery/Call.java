@@ -13,7 +13,8 @@ public final class Call {
     /** Bytes that a call takes besides its content: its objects in memory, and its overhead in a message. */
     public static final int OVERHEAD = 128;
 
-    private final Type type;
+    private final Kind kind;
+    private final long maxAgeMillis;
     private final byte[] bytes;
     private final long deadline;
     private final Consumer<? super Outcome<Applied>> answer;
@@ -23,9 +24,6 @@ public final class Call {
      * no nodes of its own.
      */
     private Call before;
-
-    /** A kind of call, and the maximum age of its answer. */
-    private record Type(Kind kind, long maxAgeMillis) {}
 
     /** The kinds of calls. */
     public enum Kind {
@@ -53,28 +51,29 @@ public final class Call {
      *     applied to the queried state
      */
     public Call(Kind kind, byte[] bytes, long deadline, Consumer<? super Outcome<Applied>> answer) {
-        this(new Type(kind, Request.Query.ANY_AGE), bytes, deadline, answer);
+        this(kind, Request.Query.ANY_AGE, bytes, deadline, answer);
     }
 
     /** Creates a query; see the other constructor. */
     public Call(Freshness freshness, byte[] query, long deadline, Consumer<? super Outcome<Applied>> answer) {
-        this(new Type(freshness.kind(), freshness.maxAgeMillis()), query, deadline, answer);
+        this(freshness.kind(), freshness.maxAgeMillis(), query, deadline, answer);
     }
 
-    private Call(Type type, byte[] bytes, long deadline, Consumer<? super Outcome<Applied>> answer) {
-        this.type = type;
+    private Call(Kind kind, long maxAgeMillis, byte[] bytes, long deadline, Consumer<? super Outcome<Applied>> answer) {
+        this.kind = kind;
+        this.maxAgeMillis = maxAgeMillis;
         this.bytes = bytes;
         this.deadline = deadline;
         this.answer = answer;
     }
 
     public Kind kind() {
-        return type.kind();
+        return kind;
     }
 
     /** Returns the maximum age of the answer. */
     long maxAgeMillis() {
-        return type.maxAgeMillis();
+        return maxAgeMillis;
     }
 
     public byte[] bytes() {

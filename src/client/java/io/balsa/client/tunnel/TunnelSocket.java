@@ -8,7 +8,6 @@ import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import io.balsa.tls.ClientCredentials;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -199,7 +198,7 @@ public final class TunnelSocket {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
         Socket line = endpoint.secure() ? encrypted(shown.sockets()) : socket;
-        InputStream in = new BufferedInputStream(line.getInputStream());
+        InputStream in = line.getInputStream(); // a buffer would add a system call to each read
         SecureRandom random = new SecureRandom();
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);

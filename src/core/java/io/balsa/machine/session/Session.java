@@ -153,9 +153,11 @@ final class Session {
         }
         int place = -find(sequence) - 1;
         int later = end - place;
-        System.arraycopy(sequences, place, sequences, place + 1, later);
-        System.arraycopy(indexes, place, indexes, place + 1, later);
-        System.arraycopy(replies, place, replies, place + 1, later);
+        if (later > 0) {
+            System.arraycopy(sequences, place, sequences, place + 1, later);
+            System.arraycopy(indexes, place, indexes, place + 1, later);
+            System.arraycopy(replies, place, replies, place + 1, later);
+        }
         sequences[place] = sequence;
         indexes[place] = result.status() == Status.DONE ? result.index() : -result.index();
         replies[place] = result.reply();

@@ -160,11 +160,11 @@ public final class Clock {
      */
     public void armElection(boolean firstInLine) {
         Duration min = timeout.min();
-        Duration range = timeout.max().minus(min);
+        long range = timeout.max().minus(min).toNanos(); // a Duration divides slowly, and this runs for each batch
         if (firstInLine) {
-            arm(between(min.plus(range.dividedBy(32)), min.plus(range.dividedBy(8))));
+            arm(between(min.plusNanos(range / 32), min.plusNanos(range / 8)));
         } else {
-            arm(between(min.plus(range.dividedBy(4)), timeout.max()));
+            arm(between(min.plusNanos(range / 4), timeout.max()));
         }
     }
 
