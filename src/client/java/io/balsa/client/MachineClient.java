@@ -63,13 +63,6 @@ public final class MachineClient implements BalsaClient {
         return request(direct -> direct.await(MachineAddress.put(name, query), wait));
     }
 
-    /** Does {@link #await} without a confirmation round while the leader's lease holds. */
-    @InternalApi
-    public CompletionStage<Applied> awaitUnderLease(byte[] query, Duration wait) {
-        byte[] addressed = MachineAddress.put(name, query);
-        return sendWaitingQuery((transport, answer) -> transport.await(addressed, Consistency.LEASE, wait, answer));
-    }
-
     /** Does {@link #await} with the weaker promises of {@link Transport#follow}. */
     @InternalApi
     public CompletionStage<Applied> follow(byte[] query, Duration wait) {

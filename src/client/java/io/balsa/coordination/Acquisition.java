@@ -1,12 +1,9 @@
 package io.balsa.coordination;
 
-import io.balsa.Applied;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
-import io.balsa.client.delivery.Outcome;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockReply;
 import io.balsa.threads.Backoff;
@@ -17,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -290,7 +285,7 @@ final class Acquisition {
                 askSoon(askedAt);
             } else {
                 queued = true;
-                askUnderLease();
+                askForGrant();
             }
         }
 
@@ -325,31 +320,10 @@ final class Acquisition {
         }
 
         /**
-         * Sends the first query for the grant as a lease read, which saves a confirmation round. This is safe even if
-         * the lease is wrong. An answer that shows the claim as waiting is no older than the reply that has just queued
-         * it, and a grant is committed whichever server reports it. Only an answer without the claim may be out of
-         * date, so that one is checked by a linearizable query.
-         */
-        private void askUnderLease() {
-            ask(
-                    context.connection().machine(Context.LOCKS)::awaitUnderLease,
-                    (reply, failure) -> failure == null
-                            ? reply.status() != LockReply.Status.NOT_HELD
-                            : !(Operation.unchecked(failure) instanceof RefusedException refused
-                                    && refused.refusal() == Outcome.Refusal.UNSUPPORTED));
-        }
-
-        private void askForGrant() {
-            ask(context.connection().machine(Context.LOCKS)::await, (reply, failure) -> true);
-        }
-
-        /**
          * Sends a query that waits for the grant. It waits at most a third of the time to live, because the permits
          * stay unused until the query ends if the answer with the grant is lost.
          */
-        private void ask(
-                BiFunction<byte[], Duration, CompletionStage<Applied>> await,
-                BiPredicate<LockReply, Throwable> isCertain) {
+        private void askForGrant() {
             if (over.get()) {
                 return;
             }
@@ -357,15 +331,11 @@ final class Acquisition {
             Duration longest = min(context.session().timeToLive().dividedBy(3), LONGEST_QUERY);
             LockQuery query = new LockQuery.Await(wanted.name(), claim.session().id(), claim.owner());
             long askedAt = System.nanoTime();
-            CompletionStage<LockReply> answer =
-                    await.apply(query.encode(), min(wait, longest)).thenApply(OwnClaim::decode);
-            answer.whenComplete((reply, failure) -> {
-                if (isCertain.test(reply, failure)) {
-                    onAnswer(reply, failure, askedAt);
-                } else {
-                    askForGrant();
-                }
-            });
+            CompletionStage<LockReply> answer = context.connection()
+                    .machine(Context.LOCKS)
+                    .await(query.encode(), min(wait, longest))
+                    .thenApply(OwnClaim::decode);
+            answer.whenComplete((reply, failure) -> onAnswer(reply, failure, askedAt));
         }
     }
 

@@ -62,13 +62,6 @@ public final class LockMachine
         return LockProtocol.urgentPrefixes();
     }
 
-    /** Returns true, because a lock stays unused until its new owner has learnt of the grant. */
-    @Override
-    @InternalApi
-    public boolean hasUrgentQueries() {
-        return true;
-    }
-
     @Override
     public void sessionEnded(Origin origin) {
         table.endSession(origin);

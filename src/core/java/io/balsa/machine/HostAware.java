@@ -56,13 +56,4 @@ public interface HostAware {
     default List<byte[]> urgentCommandPrefixes() {
         return List.of();
     }
-
-    /**
-     * Returns whether the machine's queries that wait for a change are urgent. The host then answers them before the
-     * commands that have caused the change, so they must be quick and must run no code of a user. The host asks a named
-     * machine once, when the server starts.
-     */
-    default boolean hasUrgentQueries() {
-        return false;
-    }
 }

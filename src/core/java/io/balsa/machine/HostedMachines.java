@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The machines of one server by their names. A machine with several names is one {@link HostedMachine}. */
 @InternalApi
@@ -104,13 +103,6 @@ public final class HostedMachines {
             urgency = urgency.with(name, byName.get(name).aware().urgentCommandPrefixes());
         }
         return urgency;
-    }
-
-    /** Returns the names of the machines that have {@linkplain HostAware#hasUrgentQueries urgent queries}. */
-    public Set<String> namesWithUrgentQueries() {
-        return namesWithoutMain().stream()
-                .filter(name -> byName.get(name).aware().hasUrgentQueries())
-                .collect(Collectors.toUnmodifiableSet());
     }
 
     private List<String> namesWithoutMain() {

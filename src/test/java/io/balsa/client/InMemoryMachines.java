@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
-import io.balsa.Consistency;
 import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
@@ -47,7 +46,6 @@ public final class InMemoryMachines {
     private Optional<Outcome.Refusal> refusal = Optional.empty();
     private Predicate<Asked> interceptor = request -> false;
     private boolean letsNoneWait;
-    private Optional<Outcome<Applied>> underLease = Optional.empty();
     private boolean losesNextAnswer;
     private int unansweredOpenings;
     private long index = 1;
@@ -104,11 +102,6 @@ public final class InMemoryMachines {
     /** From now on the test itself answers the waiting queries for which this returns true. */
     public synchronized void intercept(Predicate<Asked> taken) {
         interceptor = taken;
-    }
-
-    /** From now on waiting queries that rely on the leader's lease end in this way. */
-    public synchronized void answerUnderLease(Outcome<Applied> outcome) {
-        underLease = Optional.of(outcome);
     }
 
     /** The next requests for a session end with an unknown outcome, as when the client is cut off. */
@@ -209,11 +202,7 @@ public final class InMemoryMachines {
         if (interceptor.test(new Asked(request.query(), request.atMost(), request.answer()::accept))) {
             return;
         }
-        if (request.consistency() == Consistency.LEASE && underLease.isPresent()) {
-            request.answer().accept(underLease.get());
-        } else {
-            waiting.add(new Waiting(machines.readyFor(request.query()), request));
-        }
+        waiting.add(new Waiting(machines.readyFor(request.query()), request));
         lastWait = request.atMost();
         asked.release();
     }

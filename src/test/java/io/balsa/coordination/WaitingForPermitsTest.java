@@ -3,12 +3,8 @@ package io.balsa.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.Applied;
 import io.balsa.client.InMemoryMachines;
 import io.balsa.client.UnavailableException;
-import io.balsa.client.delivery.Outcome;
-import io.balsa.lock.LockMachine;
-import io.balsa.lock.LockQuery;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -53,31 +49,6 @@ final class WaitingForPermitsTest {
 
         assertThat(waiting).succeedsWithin(LONG).satisfies(next -> assertThat(next.fence())
                 .isGreaterThan(held.fence()));
-    }
-
-    @Test
-    void aStateUnderALeaseThatLacksTheClaimCostsNoSession() throws InterruptedException {
-        byte[] notHeld = new LockMachine().query(new LockQuery.Await("a", 1, 1).encode());
-
-        assertWaitsOnAfter(new Outcome.Done<>(new Applied(1, notHeld)));
-    }
-
-    @Test
-    void aThreadWaitsInAClusterWithoutLeases() throws InterruptedException {
-        assertWaitsOnAfter(new Outcome.Refused<>(Outcome.Refusal.UNSUPPORTED, "no leases"));
-    }
-
-    private void assertWaitsOnAfter(Outcome<Applied> underLease) throws InterruptedException {
-        cluster.answerUnderLease(underLease);
-        Held held = one.lock("a").acquire(LONG);
-        Held unrelated = other.lock("b").acquire(LONG);
-        CompletionStage<Held> waiting = other.lock("a").acquireAsync(LONG);
-        assertThat(cluster.isAsked(2)).as("it asks again, without the lease").isTrue();
-
-        held.close();
-
-        assertThat(waiting).succeedsWithin(LONG);
-        assertThat(unrelated.isHeld()).isTrue();
     }
 
     @Test

@@ -353,18 +353,12 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         parts.applied().uses(sessions.usage());
         store.requireHeap(parts.applied().usage().onDisk());
         store.poll();
-        boolean onlyUrgent = queries.areAllUrgent();
-        if (last && onlyUrgent && !snapshots.isDue()) {
+        if (last && queries.isEmpty() && !snapshots.isDue()) {
             SharingExecutor.userCodeHasEnded();
         }
         state.replay().appliedThrough(lastApplied);
-        if (onlyUrgent) { // such as the query of a lock's next owner
-            queries.serve(lastApplied);
-            replies.send();
-        } else { // other queries may take long, and must not delay the replies
-            replies.send();
-            queries.serve(lastApplied);
-        }
+        replies.send(); // queries may take long, and must not delay the replies
+        queries.serve(lastApplied);
         snapshots.takeIfDue();
     }
 }

@@ -93,10 +93,7 @@ public final class QueriesAwaitingApply {
         this.log = context.log();
         this.inBackground = new BackgroundQueries(store, context, new Readers());
         this.waitingForChange = new QueriesAwaitingChange(
-                open,
-                this::answer,
-                client -> client.ref().path().address(),
-                machine.members().namesWithUrgentQueries());
+                open, this::answer, client -> client.ref().path().address());
     }
 
     /** Answers a query now if its read index is applied, otherwise keeps it. */
@@ -146,12 +143,9 @@ public final class QueriesAwaitingApply {
         waitingForChange.refuseAll();
     }
 
-    /**
-     * Returns whether no query waits, except a few {@linkplain HostAware#hasUrgentQueries urgent} ones. Then {@link
-     * #serve} is quick, and runs no code of a user.
-     */
-    public boolean areAllUrgent() {
-        return waiting.isEmpty() && waitingForChange.areFewAndUrgent();
+    /** Returns whether no query waits. Then {@link #serve} runs no code of a user. */
+    public boolean isEmpty() {
+        return waiting.isEmpty() && waitingForChange.isEmpty();
     }
 
     /**

@@ -53,13 +53,9 @@ final class QueriesAwaitingChange {
      */
     private static final long BYTES_PER_TICK = 1024 * 1024;
 
-    /** This many urgent queries are checked and answered in about the time that one or two commands take. */
-    private static final int FEW = 64;
-
     private final UnansweredQueries open;
     private final ToLongFunction<ClientRequest.Query> answer;
     private final Function<Client, Address> processOf;
-    private final Set<String> urgentMachines;
     private final Map<Client, Set<Long>> requests = new HashMap<>();
     private final Map<Budget, Spent> spent = new HashMap<>();
     private final Map<Address, Integer> sent = new HashMap<>();
@@ -104,27 +100,16 @@ final class QueriesAwaitingChange {
     /**
      * @param answer answers a query from the present state, and returns the bytes of the answer
      * @param processOf returns the address of the actor system of a client
-     * @param urgentMachines the names of the machines whose queries are urgent
      */
     QueriesAwaitingChange(
-            UnansweredQueries open,
-            ToLongFunction<ClientRequest.Query> answer,
-            Function<Client, Address> processOf,
-            Set<String> urgentMachines) {
+            UnansweredQueries open, ToLongFunction<ClientRequest.Query> answer, Function<Client, Address> processOf) {
         this.open = open;
         this.processOf = processOf;
         this.answer = answer;
-        this.urgentMachines = urgentMachines;
     }
 
     boolean isEmpty() {
         return waiting.isEmpty() && refused.isEmpty();
-    }
-
-    /** Returns whether at most a few queries wait, and all of them are urgent. */
-    boolean areFewAndUrgent() {
-        return waiting.isEmpty()
-                || (waiting.size() <= FEW && waiting.stream().allMatch(one -> urgentMachines.contains(one.machine())));
     }
 
     /** Returns the request numbers of the waiting queries of a client. */

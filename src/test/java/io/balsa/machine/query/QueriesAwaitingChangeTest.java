@@ -3,9 +3,6 @@ package io.balsa.machine.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
-import io.balsa.coordination.CoordinationMachines;
-import io.balsa.kv.KeyValueMachine;
-import io.balsa.machine.HostedMachines;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
@@ -27,9 +24,7 @@ final class QueriesAwaitingChangeTest {
                 answers++;
                 return answerBytes;
             },
-            client -> process,
-            HostedMachines.of(CoordinationMachines.beside(new KeyValueMachine()))
-                    .namesWithUrgentQueries());
+            client -> process);
 
     @Test
     void aCrowdGetsAMegabyteInEachTick() {
@@ -136,30 +131,6 @@ final class QueriesAwaitingChangeTest {
         queries.tick();
 
         assertThat(queries.requestsOf(null)).contains(99L).doesNotContain(100L);
-    }
-
-    @Test
-    void knowsWhetherAQueryOfAnotherMachineWaitsBesideThoseOfLocks() {
-        queries.add(query(1, MachineAddress.put(CoordinationMachines.LOCKS, new byte[1]), 60_000), () -> false);
-        assertThat(queries.areFewAndUrgent()).isTrue();
-
-        queries.add(query(2, new byte[1], 60_000), () -> ready);
-        queries.applied();
-        assertThat(queries.areFewAndUrgent()).isFalse();
-
-        ready = true;
-        queries.applied();
-        assertThat(queries.areFewAndUrgent()).isTrue();
-    }
-
-    @Test
-    void aCrowdThatWaitsForLocksIsNotFew() {
-        for (int number = 1; number <= 100; number++) {
-            queries.add(
-                    query(number, MachineAddress.put(CoordinationMachines.LOCKS, new byte[1]), 60_000), () -> false);
-        }
-
-        assertThat(queries.areFewAndUrgent()).isFalse();
     }
 
     private static ClientRequest.Query query(int number, byte[] bytes, long waitMillis) {

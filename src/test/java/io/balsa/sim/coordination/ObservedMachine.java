@@ -190,11 +190,6 @@ class ObservedMachine<
     }
 
     @Override
-    public boolean hasUrgentQueries() {
-        return machine.hasUrgentQueries();
-    }
-
-    @Override
     public void formatLevel(int level, long index) {
         machine.formatLevel(level, index);
     }
