@@ -11,7 +11,6 @@ import io.balsa.config.HttpEndpoint;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.Problem;
 import io.balsa.platform.host.NameCache;
-import io.balsa.platform.host.Preloading;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Output;
@@ -137,7 +136,6 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         System.setOut(System.err); // what a library prints must not get into an answer, which may be a backup
         NameCache.keepShort();
         if (!seemsHttp(args)) {
-            Preloading.start();
             // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard
             // error.
             LoggerFactory.getILoggerFactory();

@@ -2,7 +2,6 @@ package io.balsa.launcher;
 
 import io.balsa.InternalApi;
 import io.balsa.platform.host.NameCache;
-import io.balsa.platform.host.Preloading;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -15,8 +14,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String... args) {
-        Preloading.start();
-        Preloading.checkArchive();
+        checkArchive();
         NameCache.keepShort();
         QueueAllLines.install();
         int code = isSingleFileName(args)
@@ -29,5 +27,17 @@ public final class Main {
     /** With only a file name there is nothing to parse. To load picocli would take a twentieth of a node's start. */
     private static boolean isSingleFileName(String... args) {
         return args.length == 1 && PLAIN_FILE_NAME.matcher(args[0]).matches();
+    }
+
+    /**
+     * Prints one line if Java has refused the class archive that the script has given it. Java then has no archive at
+     * all, not even its own.
+     */
+    private static void checkArchive() {
+        String archive = System.getProperty("balsa.archive");
+        if (archive != null && !System.getProperty("java.vm.info", "").contains("sharing")) {
+            System.err.println("Java cannot use the class archive " + archive + ", so this start is slower: run"
+                    + " bin/cds.sh, or set BALSA_ARCHIVE= if an option such as -XX:+UseZGC rules archives out");
+        }
     }
 }
