@@ -36,20 +36,16 @@ import org.slf4j.Logger;
  * its own actor system, without network and files. It runs for about a second, and nothing of it remains.
  *
  * <p>This election must not take processor time that the real cluster needs. So it waits until that has a steady
- * leader, and is put off while the process has no core to spare. The serializers cost little and come first.
+ * leader, and is left out if the process then has no core to spare. It is not tried again later: its other disk and
+ * threads make the JVM discard what it has compiled for the real node. The serializers cost little and come first.
  */
 @InternalApi
 public final class JvmWarmup {
     /** Time with one leader before the serializers are built. */
     private static final Duration BEFORE_SERIALIZERS = Duration.ofSeconds(2);
 
-    /** Time with one leader before the first attempt at the election, and before each later one. */
+    /** Time with one leader before the election. */
     private static final Duration BEFORE_ELECTION = Duration.ofSeconds(1);
-
-    private static final Duration BEFORE_RETRY = Duration.ofSeconds(30);
-
-    /** How often a node looks for a spare core before it gives the election up. */
-    private static final int ATTEMPTS = 4;
 
     /** Largest random delay after that, so that the nodes of one machine do not all warm up at the same time. */
     private static final Duration SPREAD = Duration.ofSeconds(4);
@@ -97,7 +93,7 @@ public final class JvmWarmup {
             CaughtUpProbe caughtUpProbe = new CaughtUpProbe(node, target, server);
             Step serializers = () -> {
                 SerializerWarmup.warmUp(Adapter.toClassic(node));
-                scheduleElection(caughtUpProbe, ATTEMPTS);
+                scheduleElection(caughtUpProbe);
             };
             caughtUpProbe.await(BEFORE_SERIALIZERS, () -> begin(serializers));
         }
@@ -107,20 +103,17 @@ public final class JvmWarmup {
         void run() throws InterruptedException, ExecutionException, TimeoutException, NotSerializableException;
     }
 
-    private static void scheduleElection(CaughtUpProbe probe, int attempts) {
-        if (attempts > 0 && !HAS_RUN.get()) {
+    private static void scheduleElection(CaughtUpProbe probe) {
+        if (!HAS_RUN.get()) {
             Duration turn = Duration.ofMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
-            Duration steady = attempts == ATTEMPTS ? BEFORE_ELECTION : BEFORE_RETRY;
-            probe.await(steady, () -> after(turn, probe.node(), () -> holdElection(probe, attempts)));
+            probe.await(BEFORE_ELECTION, () -> after(turn, probe.node(), () -> holdElection(probe.node())));
         }
     }
 
-    private static void holdElection(CaughtUpProbe probe, int attempts)
+    private static void holdElection(ActorSystem<?> node)
             throws InterruptedException, ExecutionException, TimeoutException {
-        if (HAS_RUN.get() || !SpareCore.exists(System::nanoTime)) {
-            scheduleElection(probe, attempts - 1);
-        } else if (HAS_RUN.compareAndSet(false, true)) {
-            run(probe.node().getWhenTerminated().toCompletableFuture(), LONGEST);
+        if (!HAS_RUN.get() && SpareCore.exists(System::nanoTime) && HAS_RUN.compareAndSet(false, true)) {
+            run(node.getWhenTerminated().toCompletableFuture(), LONGEST);
         }
     }
 
