@@ -8,10 +8,11 @@ usage: bin/cds.sh [--if-missing]
 Starts three nodes and a client for some seconds, and saves what Java has learnt about their classes in lib/cds-…/, or in
 ~/.cache/balsa if lib cannot be written. From then on bin/node.sh and bin/client.sh use these files. They fit only this
 version of Java and these jars: after an update of either, run this again.
+On Java 25 or newer the nodes then run under load for half a minute, so that Java also learns what to compile first.
 To turn this off, delete the files; with BALSA_ARCHIVE= in the environment they are not used.
 With --if-missing it does nothing when the files exist, or BALSA_ARCHIVE is set.
 Exit codes: 0 made, 2 usage or no Java, 6 no folder can be written, 70 a node or the client has failed, 130 interrupted.
-After any code but 0 the old files are unchanged.
+After any code but 0 no file is left half written.
 END
 }
 case $#:${1:-} in
@@ -53,7 +54,7 @@ clean() {
     code=$?
     trap '' HUP INT TERM
     [ -z "$running" ] || kill -9 $running 2>/dev/null || true
-    rm -rf "$work" "$place/node.jsa.$$"
+    rm -rf "$work" "$place"/node.*.$$
     exit $code
 }
 trap clean EXIT
@@ -81,7 +82,7 @@ start() {
     for n in 0 1 2; do
         echo "raft { cluster-id = cds, node-id = n$n, $peers data-dir = data$1 }" >"n$n.conf"
         : >"n$n.out"
-        (train "n$n" "$home/bin/node.sh" "n$n.conf") >"n$n.out" 2>&1 &
+        ("$2" "n$n" "$home/bin/node.sh" "n$n.conf") >"n$n.out" 2>&1 &
         running="$running $!"
     done
     waited=0
@@ -100,12 +101,26 @@ start() {
         sleep 1
     done
 }
-tries=0
-until start "$tries"; do
-    tries=$((tries + 1))
-    # Exit code 6: the address is in use.
-    [ "$tries" -lt 5 ] && [ "$ended" = 6 ] || failed "a node has not come up"
-done
+# start_with FUNCTION: the function runs each node.
+start_with() {
+    rm -rf data?
+    tries=0
+    until start "$tries" "$1"; do
+        tries=$((tries + 1))
+        # Exit code 6: the address is in use.
+        [ "$tries" -lt 5 ] && [ "$ended" = 6 ] || failed "a node has not come up"
+    done
+}
+# One after the other, so that a leader transfers its leadership.
+stop() {
+    for node in $running; do
+        kill "$node"
+        wait "$node" || failed "a node has not ended in order"
+        running=${running#" $node"}
+    done
+}
+
+start_with train
 printf '%s\n' 'put greeting hello' 'get greeting' status >verbs
 for way in "actor 127.0.0.1:$port" "http http://127.0.0.1:$((port + 1000))"; do
     (train "${way% *}" "$home/bin/client.sh" --endpoints "${way#* }" --timeout 2m) <verbs >client.out 2>&1 ||
@@ -115,12 +130,7 @@ done
 (train lock "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m lock cds -- true) \
     </dev/null >/dev/null 2>&1 || : >lock.classes
 "$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
-# One after the other, so that a leader transfers its leadership.
-for node in $running; do
-    kill "$node"
-    wait "$node" || failed "a node has not ended in order"
-    running=${running#" $node"}
-done
+stop
 
 # Joins the lists. Newer versions of Java number the classes of each list, and Java 17 crashes at a repeated line.
 sed -e '/ source: /d' -e 's/ id: .*//' ./*.classes | awk '!seen[$0]++' >classes
@@ -139,3 +149,34 @@ ls -l "$place/node.jsa"
 # Removes archives of old versions. Keeps the newest three, because several versions of Java may be in use.
 cd "$(dirname "$place")"
 ls -dt cds-* | tail -n +4 | while IFS= read -r old; do rm -rf "./$old"; done
+
+# Java 25 can also keep what its compiler has learnt. The node n0 records that, as a follower and as the leader.
+profile() {
+    export BALSA_ARCHIVE=node.jsa JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1"
+    [ "$1" != n0 ] || BALSA_ARCHIVE='' JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=4 -XX:AOTMode=record -XX:AOTConfiguration=profiles"
+    export NODE_JAVA_OPTS=-Draft.storage.sync=off # a real node may be using the same disk
+    shift
+    exec "$@"
+}
+if [ "$version" -ge 25 ]; then
+    cd "$work"
+    rm -f "$place/node.aot"
+    failed() {
+        tail -n 5 ./*.out >&2
+        echo "there is no ahead-of-time cache, because $1; the nodes use the class archive" >&2
+        exit 0
+    }
+    start_with profile
+    # A transfer may fail on a slow machine. The cache then only knows less.
+    for verb in 'put greeting hello' 'leader transfer n1' 'bench --seconds 15' 'leader transfer n0' 'bench --seconds 15'; do
+        (profile client "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m $verb) \
+            </dev/null >>client.out 2>&1 || true
+    done
+    stop
+    # Without machine code, because an image may run on another kind of processor.
+    "$java" -XX:+UseG1GC -Xmx512m --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
+        -XX:AOTMode=create -XX:AOTConfiguration=profiles -XX:AOTCache="$place/node.aot.$$" -cp "$lib/*" >dump.out 2>&1 ||
+        failed "Java has failed"
+    mv "$place/node.aot.$$" "$place/node.aot"
+    ls -l "$place/node.aot"
+fi

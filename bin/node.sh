@@ -14,10 +14,11 @@ if [ -z "$archive${BALSA_ARCHIVE+set}" ] && { [ -t 2 ] || ls "$lib"/cds-*/node.j
     echo "there is no class archive for this Java and these jars: run bin/cds.sh for faster starts" >&2
 fi
 options="${JAVA_OPTS:-} ${NODE_JAVA_OPTS:-}"
+given="$options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} $(grep '^-' "$home/bin/jvm-node.options" || true)"
 
 # G1 is the collector unless you name another. On a small machine Java would choose one that stops the node for as long
 # as an election takes.
-case "$options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} $(grep '^-' "$home/bin/jvm-node.options")" in
+case $given in
     *+UseZGC* | *+UseShenandoahGC* | *+UseParallelGC* | *+UseSerialGC* | *+UseEpsilonGC*) ;;
     *) options="-XX:+UseG1GC $options" ;;
 esac
@@ -35,8 +36,25 @@ case $options in
     *) if has_less_than_a_core; then options="-XX:TieredStopAtLevel=1 $options"; fi ;;
 esac
 
+# Such a node also compiles the JDK's own code later. That saves a tenth of its start, but slows its first minutes of load.
+case $options in
+    *TieredStopAtLevel=1*) options="-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,java/*.*,10.0 $options" ;;
+esac
+
+# On Java 25 and newer, bin/cds.sh also makes an ahead-of-time cache. Some options rule it out, but not the archive.
+sharing=-XX:SharedArchiveFile
+case $given in
+    *-Xshare* | *-XX:Shared* | *Archive* | *LoadedClassList* | *AOT* | *agent* | *jdwp* | *--add-* | *-module* | \
+        *-Dcom.sun.management* | *FlightRecord*) ;;
+    *)
+        if [ -z "${BALSA_ARCHIVE+set}" ] && [ -n "$archive" ] && [ -r "${archive%.jsa}.aot" ]; then
+            sharing=-XX:AOTCache archive=${archive%.jsa}.aot options="-Xlog:aot*=off $options"
+        fi
+        ;;
+esac
+
 set -f # the options are split at blanks, but a * in them is no pattern of file names
 # shellcheck disable=SC2086
-exec "$java" "@$home/bin/jvm-node.options" ${archive:+"-XX:SharedArchiveFile=$archive" "-Dbalsa.archive=$archive"} \
+exec "$java" "@$home/bin/jvm-node.options" ${archive:+"$sharing=$archive" "-Dbalsa.archive=$archive"} \
     -Dbalsa.home="$home" -Dbalsa.lib="$lib" -Dlogback.configurationFile="$home/conf/logback.xml" \
     $options -cp "$lib/*" io.balsa.launcher.Main "$@"

@@ -86,6 +86,26 @@ final class StartScriptsIT {
                 .isEqualTo(isQuick);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_OPTS=-Xmx1g,-XX:AOTCache=.*/node.aot",
+        "JAVA_OPTS=-Xshare:auto,-XX:SharedArchiveFile=.*/node.jsa",
+        "NODE_JAVA_OPTS=-javaagent:tracer.jar,-XX:SharedArchiveFile=.*/node.jsa",
+        "JDK_JAVA_OPTIONS=--add-modules=java.sql,-XX:SharedArchiveFile=.*/node.jsa",
+        "BALSA_ARCHIVE=own.jsa,-XX:SharedArchiveFile=own.jsa"
+    })
+    void aNodePrefersTheAheadOfTimeCacheUnlessAnOptionRulesItOut(String variable, String expected) throws Exception {
+        String script = "home=$0; . \"$home/bin/java.sh\"; archive_folders; mkdir \"$beside\" && cd \"$beside\""
+                + " && touch node.jsa node.aot";
+        Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString());
+
+        assertThat(arguments("node.sh", variable))
+                .filteredOn(word -> word.matches("-XX:(AOT|Shared).*"))
+                .singleElement()
+                .asString()
+                .matches(expected);
+    }
+
     @Test
     void anArchiveIsOnlyForItsJavaAndTheBytesOfItsJars() throws Exception {
         String script = "home=$0; . \"$home/bin/java.sh\"; archive_folders; mkdir \"$beside\"; : >\"$beside/node.jsa\"";
