@@ -8,6 +8,7 @@ import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import io.balsa.tls.ClientCredentials;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -198,7 +199,7 @@ public final class TunnelSocket {
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
         Socket line = endpoint.secure() ? encrypted(shown.sockets()) : socket;
-        InputStream in = line.getInputStream(); // a buffer would add a system call to each read
+        InputStream in = new BufferedInputStream(line.getInputStream());
         SecureRandom random = new SecureRandom();
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
