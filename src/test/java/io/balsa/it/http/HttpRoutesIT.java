@@ -10,6 +10,7 @@ import io.balsa.typed.Command;
 import io.balsa.typed.Handlers;
 import io.balsa.typed.TypedMachine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long") // needs bash and curl
 final class HttpRoutesIT {
+    private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(3);
     private static final String PAGE = "http-routes.md";
     private static final String POST = "-X POST";
     private static final String PUT = "-X PUT";
@@ -74,7 +76,7 @@ final class HttpRoutesIT {
                         "raft.machines.faulty",
                         Faulty.class.getName(),
                         "raft.election-timeout.min",
-                        "3 s",
+                        SHORTEST_TIMEOUT.toMillis() + " ms",
                         "raft.election-timeout.max",
                         "4 s"));
         HttpCommandsIT.start(nodes);
@@ -191,10 +193,12 @@ final class HttpRoutesIT {
         send(command("members", JSON, add));
         nodes.join();
         nodes.awaitReady(2);
+        long votesFrom = System.nanoTime() + SHORTEST_TIMEOUT.toNanos(); // see VoterLease
         showMoment("members", "members");
         showMoment("replication", "replication");
         show("refillMember", "members/node-2/refill", POST);
         send(command("members", JSON, "-d '{\"promote\":[\"node-2\"]}'"));
+        Waiting.await("a node that has just started may vote", () -> System.nanoTime() - votesFrom >= 0);
         show("transferLeadership", "leader/transfer", JSON, "-d '{\"to\":\"node-2\"}'");
     }
 
