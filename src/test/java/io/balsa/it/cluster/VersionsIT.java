@@ -15,11 +15,14 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.released.Release;
+import io.balsa.released.ReleasedClasses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Clusters of two versions. Nodes of a released version are replaced one by one by nodes of this build, and these by
  * released ones again, while clients go on: no command fails, nothing acknowledged is lost, and what the clients
- * were told fits some order. The released nodes are processes, and those of this build run in this JVM.
+ * were told fits some order. All nodes run in this JVM, except the released ones of the longer form.
  */
 @Tag("long")
 final class VersionsIT {
@@ -68,6 +71,10 @@ final class VersionsIT {
     @AutoClose
     private NodesInTestJvm today;
 
+    @AutoClose
+    private ReleasedClasses releasedClasses;
+
+    private final Map<String, AutoCloseable> releasedInJvm = new HashMap<>();
     private CounterClient counterClient;
 
     /** Starts a node with the data that it has. */
@@ -88,31 +95,44 @@ final class VersionsIT {
         }
     }
 
+    @AfterEach
+    void stopReleasedNodes() throws Exception {
+        for (AutoCloseable node : releasedInJvm.values()) {
+            node.close();
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("io.balsa.released.Release#all")
     void aClusterIsUpgradedNodeByNodeAndItsLeaderGoesBackUnderLoad(Release release) throws Exception {
-        upgrade(release, 1);
+        releasedClasses = new ReleasedClasses(release, Version.libraries());
+        upgrade(
+                release,
+                1,
+                id -> releasedInJvm.put(id, releasedClasses.startNode(NodesInTestJvm.config(folder, id, ""))));
     }
 
     @ParameterizedTest
     @MethodSource("io.balsa.released.Release#all")
     @Tag("soak")
     void aClusterIsUpgradedNodeByNodeAndAllGoBackUnderLoad(Release release) throws Exception {
-        upgrade(release, 3);
+        upgrade(release, 3, id -> nodes.start(id));
     }
 
-    private void upgrade(Release release, int goingBack) throws Exception {
+    private void upgrade(Release release, int goingBack, Start asReleased) throws Exception {
         Version released = Version.of(release, folder);
         String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
         nodes = new NodeProcesses(folder);
         today = new NodesInTestJvm(nodes);
         nodes.runFrom(released.home(), Map.of());
-        nodes.startAll();
-        nodes.awaitLeader();
+        for (String id : nodes.ids()) {
+            asReleased.of(id);
+        }
+        today.awaitLeaderAmong(nodes.ids());
         nodes.await("the formats of the release are in use", () -> nodes.ids().stream()
                 .allMatch(id -> level(id) == release.formatLevel()));
         check(Version.TODAY, verbs);
-        List<ContendingClient.Note> notes = replaceUnderLoad(release, goingBack);
+        List<ContendingClient.Note> notes = replaceUnderLoad(release, goingBack, asReleased);
         nodes.awaitEqualLogs();
         nodes.await("the key has expired", () -> nodes.verb("get", "brief").code() == 1);
         assertThat(nodes.verb("verify").code())
@@ -123,13 +143,14 @@ final class VersionsIT {
     }
 
     /** Up with the formats of the release, back, and up for good. */
-    private List<ContendingClient.Note> replaceUnderLoad(Release release, int goingBack) throws Exception {
+    private List<ContendingClient.Note> replaceUnderLoad(Release release, int goingBack, Start asReleased)
+            throws Exception {
         try (CounterClient pulse = CounterClient.start(connect(), "pulse", PULSE);
                 ContendingClients clients = new ContendingClients(List.of(connect(), connect()), CLIENTS, PAUSE)) {
             counterClient = pulse;
             String heldBack = "raft.format-level = " + release.formatLevel();
             replace(3, Turn.LEADER_LAST, id -> today.startWith(id, heldBack));
-            replace(goingBack, Turn.LEADER_FIRST, nodes::start);
+            replace(goingBack, Turn.LEADER_FIRST, asReleased);
             replace(3, Turn.LEADER_FIRST, id -> today.start(id));
             nodes.awaitNewestFormats();
             clients.awaitMoreThan(100, "operations", action -> true);
@@ -150,19 +171,21 @@ final class VersionsIT {
     private void replace(int count, Turn turn, Start start) throws Exception {
         List<String> left = new ArrayList<>(nodes.ids());
         for (int done = 0; done < count; done++) {
-            String id = turn.of(left, today.awaitLeaderAnywhere());
+            String id = turn.of(left, today.awaitLeaderAmong(nodes.ids()));
             left.remove(id);
             stop(id);
-            String leader = today.awaitLeaderAnywhere();
+            String leader = today.awaitLeaderAmong(nodes.others(id));
             start.of(id);
             nodes.awaitCaughtUp(id, leader);
             counterClient.awaitMore(BEATS);
         }
     }
 
-    private void stop(String id) throws InterruptedException {
+    private void stop(String id) throws Exception {
         if (today.running().contains(id)) {
             today.stop(id);
+        } else if (releasedInJvm.containsKey(id)) {
+            releasedInJvm.remove(id).close();
         } else {
             assertThat(nodes.stop(id)).as("%s ends in order", id).isZero();
         }
