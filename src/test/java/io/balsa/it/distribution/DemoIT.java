@@ -6,6 +6,7 @@ import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Shell.Result;
 import io.balsa.model.NodeId;
+import io.balsa.site.ShownOutput;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
@@ -31,6 +32,11 @@ final class DemoIT {
 
         assertThat(demo.code()).as(demo.text() + demo.err()).isZero();
         assertThat(demo.text()).contains(" leads in term ", " is killed ", " starts again", "PASS");
+        ShownOutput.check(
+                "quickstart.md",
+                "bin/demo.sh",
+                demo.text().replace(temporary.toString(), "/tmp"),
+                text -> text.replaceAll("balsa-demo\\S+", "balsa-demo"));
         assertThat(nodesOfThisTest()).isEmpty();
         assertThat(temporary).isEmptyDirectory();
     }

@@ -7,6 +7,7 @@ import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.site.ShownOutput;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -67,6 +68,7 @@ final class DevelopmentNodeIT {
         List<String> commands = awaitCommands("first", node);
 
         assertThat(commands).hasSize(3);
+        compareWithQuickstart(said("first"));
         assertThat(commands.get(0)).isEqualTo(home + "/bin/client.sh put greeting hello");
         for (String command : commands) {
             Shell.Result result = Shell.run(Shell.archiveOf("client"), "sh", "-c", command);
@@ -107,6 +109,16 @@ final class DevelopmentNodeIT {
                     .contains("node.sh --dev --port 7");
         }
         assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    private void compareWithQuickstart(String said) throws IOException {
+        int first = said.lastIndexOf('\n', said.indexOf(" is ready. Use it")) + 1;
+        String shown = said.substring(first, said.indexOf(LAST_LINE) + LAST_LINE.length())
+                .replace(home + "/", "")
+                .replace("dev-" + ports.get(0), "dev")
+                .replace(folder.toString(), "/home/you/balsa")
+                .replace(":" + ports.get(3), ":8051");
+        ShownOutput.check("quickstart.md", "bin/node.sh --dev", shown);
     }
 
     private Process start(String name, String... options) throws IOException {

@@ -2,20 +2,31 @@ package io.balsa.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import io.balsa.Raft;
+import io.balsa.cli.InProcessClient;
+import io.balsa.coordination.Coordination;
+import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.StateMachine;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pages on members, import and backup show what their commands print for the three nodes in {@code conf}. */
+/** The pages for operators show what their commands print for the three nodes in {@code conf}. */
 @Tag("long")
 final class OperatorPagesIT {
     /** An answer of etcd 3.4, in place of the page's call of etcdctl. */
@@ -31,6 +42,7 @@ final class OperatorPagesIT {
     private Path folder;
 
     private ExampleFolder example;
+    private Supplier<StateMachine> machines = KeyValueMachine::new;
     private final NavigableMap<Integer, Raft> nodes = new TreeMap<>();
 
     @BeforeEach
@@ -78,10 +90,33 @@ final class OperatorPagesIT {
         page.show("backup inspect");
         stop();
         page.show("backup restore");
+        Files.delete(folder.resolve("shop.backup"));
+        page.names().files(folder, "data/node-3/main");
+        page.show("--data data/node-3/main");
         page.show("log verify");
         page.save("survivor.conf");
         page.show("--dry-run");
-        assertThat(page.run(page.block("--i-accept-data-loss"))).contains("the new members are entry");
+        assertThat(page.show("--i-accept-data-loss")).contains("the new members are entry");
+    }
+
+    @Test
+    void ownMachineAndWhatHasGrown() throws Exception {
+        machines = () -> NamedMachines.of(new KeyValueMachine()).with("queue", new WorkQueue());
+        List.of(1, 2, 3).forEach(number -> start(number, ""));
+        Waiting.await(
+                "a calm cluster",
+                () -> Reports.isCalm(
+                        new String(InProcessClient.run(folder, "status").out(), StandardCharsets.UTF_8)));
+        example.page("deploy.md").show("send Add");
+
+        try (Coordination shared = Coordination.of(nodes.get(1).connection())) {
+            shared.map("tmp").put("upload-1", "done");
+            shared.lock("report").acquire(Waiting.LIMIT);
+            PageCommands page = example.page("monitoring.md");
+            page.check(
+                    "scan --limit 20",
+                    page.run(page.block("scan --limit 20")).replaceAll("\\S+ pid ", "app1.example pid "));
+        }
     }
 
     private void exportAndImport(PageCommands page) throws Exception {
@@ -100,6 +135,7 @@ final class OperatorPagesIT {
 
     private void start(int number, String settings) {
         String common = "raft { data-dir = \"../data\", warmup = off, client.timeout = 60s }\n";
-        nodes.put(number, NodesInTestJvm.start(folder.resolve("conf"), "node-" + number, common + settings));
+        Config config = NodesInTestJvm.config(folder.resolve("conf"), "node-" + number, common + settings);
+        nodes.put(number, Raft.start(config, machines.get()));
     }
 }

@@ -122,7 +122,8 @@ public record PageCommands(String page, Path folder, Placeholders names) {
             return inBash(names.inTest(line), variables);
         }
         // These two findings are about the machine that runs the test.
-        String words = client.group(1).replaceFirst("^diagnose", "diagnose --except slow-disk,short-of-cpu");
+        String words =
+                client.group(1).replace("'", "").replaceFirst("^diagnose", "diagnose --except slow-disk,short-of-cpu");
         InProcessClient.Ended ended =
                 InProcessClient.run(folder, variables, new ByteArrayOutputStream(), words.split(" +", -1));
         if (client.group(2) != null) {
