@@ -42,8 +42,8 @@
     <!-- With the quick compiler alone, a JVM would have only 48 MB for compiled code. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m
       -XX:-OmitStackTraceInFastThrow -Djava.net.preferIPv4Stack=true</test.jvm>
-    <!-- The tests that run many seeds and depend on no clock. See the profiles ci and seeds. -->
-    <seeds.tests>io/balsa/sim/*SeedsTest,io/balsa/sim/DivergenceTest,io/balsa/sim/PoisonCommandTest</seeds.tests>
+    <!-- Tests that depend on no clock, and cost less together in one JVM. See the profiles ci and seeds. -->
+    <seeds.tests>io/balsa/sim/*Test,io/balsa/sim/runs/*Test,io/balsa/architecture/*Test</seeds.tests>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
     <maven.install.skip>true</maven.install.skip>
@@ -457,7 +457,7 @@
                   <excludedGroups>${excludedGroups},light</excludedGroups>
                 </configuration>
               </execution>
-              <!-- These start no JVM. Three of them take no more from a fourth than one test with three nodes does. -->
+              <!-- Each uses about a quarter of a core, so four take from a fifth what one test with three nodes does. -->
               <execution>
                 <id>light</id>
                 <goals>
@@ -466,7 +466,7 @@
                 </goals>
                 <configuration>
                   <groups>light</groups>
-                  <forkCount>4</forkCount>
+                  <forkCount>5</forkCount>
                   <summaryFile>${project.build.directory}/failsafe-reports/light-summary.xml</summaryFile>
                 </configuration>
               </execution>

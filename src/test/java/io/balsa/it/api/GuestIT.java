@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node and a client in the process of another program: its hooks, its threads and its mistakes. */
 @Tag("long")
+@Tag("light")
 final class GuestIT {
     @TempDir
     private Path folder;

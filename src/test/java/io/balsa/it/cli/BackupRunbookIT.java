@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the runbooks for backup, restore and the loss of a majority, with the commands of {@code backup.md}. */
 @Tag("long")
+@Tag("light")
 final class BackupRunbookIT {
     private static final String KEYS = "/api/v1/kv";
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("light")
 final class HttpVerbsIT {
     private Path folder;
     private HttpNodes nodes;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The tools for data folders on the folder of a node that ran, and a node on the folder that they leave. */
 @Tag("long")
+@Tag("light")
 final class OfflineToolsIT {
     private static final String NODE = "node-1";
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The answers of the client while nodes are down. */
 @Tag("long")
+@Tag("light")
 final class OutageIT {
     @TempDir
     private Path folder;

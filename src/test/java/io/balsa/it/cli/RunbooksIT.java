@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the page has. A command must exit with 0, unless its comment names another code.
  */
 @Tag("long")
+@Tag("light")
 final class RunbooksIT {
     private static final List<String> IDS = List.of("node-1", "node-2", "node-3");
     private static final Pattern COMMAND =

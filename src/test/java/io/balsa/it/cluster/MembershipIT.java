@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dbalsa.member.rounds=100} replaces all of them this many times.
  */
 @Tag("long")
+@Tag("light")
 final class MembershipIT {
     private static final int ROUNDS = Integer.getInteger("balsa.member.rounds", 1);
     private static final int AT_A_TIME = 100;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * voter until the last example, so a busy machine causes no election.
  */
 @Tag("long") // needs bash and curl
+@Tag("light")
 final class HttpRoutesIT {
     private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(3);
     private static final String PAGE = "http-routes.md";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes, each with its own small disk. The disk of the preferred leader, a process, is full for a while. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Tag("light")
 final class FullDiskIT {
     private static final String FULL = "node-1";
     private static final int SEGMENT = 64 << 10;

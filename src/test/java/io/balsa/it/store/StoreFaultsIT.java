@@ -37,7 +37,9 @@ final class StoreFaultsIT {
         }
     }
 
+    /** In {@code .ci/run}, {@code StoreSeedsTest} has these faults, and {@code RocksEngineTest} flips real files. */
     @Test
+    @Tag("soak")
     void killsAndFlippedBitsLoseNothing() throws Exception {
         cluster.start();
         Crashes kills = new Crashes(cluster, Map.of(), random);
