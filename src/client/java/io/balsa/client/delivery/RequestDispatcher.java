@@ -174,7 +174,9 @@ public final class RequestDispatcher {
                 || sender.hasMoreToSend()
                 || settings.timeout().compareTo(SHORT_TIMEOUT) < 0;
         Duration interval = endpoints.leader(context.nanos()).isEmpty()
-                ? pollInterval.withoutLeader(untilRelayedDeadline(context.nanos()))
+                ? pollInterval.withoutLeader(
+                        untilRelayedDeadline(context.nanos()),
+                        endpoints.all().stream().anyMatch(Endpoint::isLocal))
                 : pollInterval.withLeader(soon ? 0 : silenceCheck.untilDue(context.nanos()));
         nextTick = context.nanos() + interval.toNanos();
         return interval;
