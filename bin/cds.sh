@@ -114,8 +114,7 @@ start_with() {
 # One after the other, so that a leader transfers its leadership.
 stop() {
     for node in $running; do
-        kill "$node"
-        wait "$node" || failed "a node has not ended in order"
+        kill "$node" && wait "$node" || failed "a node has not ended in order"
         running=${running#" $node"}
     done
 }

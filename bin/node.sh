@@ -31,7 +31,7 @@ has_less_than_a_core() (
 )
 
 # With less than a core, the optimizing compiler would take much of the node's time for minutes after each start.
-case $options in
+case $given in
     *TieredStopAtLevel=*) ;;
     *) if has_less_than_a_core; then options="-XX:TieredStopAtLevel=1 $options"; fi ;;
 esac

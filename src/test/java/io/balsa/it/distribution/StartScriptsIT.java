@@ -87,6 +87,13 @@ final class StartScriptsIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"NODE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void aCompilerThatTheOperatorHasChosenStays(String variable) throws Exception {
+        assertThat(arguments("node.sh", "QUOTA=50000us", variable + "=-XX:TieredStopAtLevel=4"))
+                .doesNotContain("-XX:TieredStopAtLevel=1");
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "JAVA_OPTS=-Xmx1g,-XX:AOTCache=.*/node.aot",
         "JAVA_OPTS=-Xshare:auto,-XX:SharedArchiveFile=.*/node.jsa",
