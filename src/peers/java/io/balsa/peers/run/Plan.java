@@ -51,9 +51,19 @@ public final class Plan {
         if (turns < 1 || seconds < 1 || warmup < 1) {
             throw new ParameterException(spec.commandLine(), "--turns, --seconds and --warmup must be 1 or more");
         }
+        variants.forEach(this::checkVariant);
         List<String> known = systemsOf(suites).toList();
         if (!known.containsAll(systems)) {
             throw new ParameterException(spec.commandLine(), "for " + suites + ", choose --systems from " + known);
+        }
+    }
+
+    private void checkVariant(String name, String changes) {
+        for (String word : Subject.variant(name, changes).options()) {
+            if (!word.startsWith("-")) {
+                throw new ParameterException(
+                        spec.commandLine(), word + " is no option of Java: name a folder with bin/java or bin/node.sh");
+            }
         }
     }
 
