@@ -1,11 +1,16 @@
 package io.balsa.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.typesafe.config.Config;
+import io.balsa.it.fixture.Waiting;
+import java.lang.reflect.Method;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +52,18 @@ public final class ReleasedClasses extends URLClassLoader {
                     .invoke(null, config, machine);
         } finally {
             thread.setContextClassLoader(before);
+        }
+    }
+
+    /** Closes a node, and fails if it reports a failure. The first release reports none. */
+    public static void stopInOrder(AutoCloseable node) throws Exception {
+        node.close();
+        for (Method method : node.getClass().getMethods()) {
+            if (method.getName().equals("whenStopped")) {
+                assertThat((CompletionStage<?>) method.invoke(node))
+                        .succeedsWithin(Waiting.LIMIT)
+                        .isEqualTo(true);
+            }
         }
     }
 }

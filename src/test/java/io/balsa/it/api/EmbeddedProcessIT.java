@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that embed {@code io.balsa.Raft}, each in a process of its own. */
 @Tag("long")
-@Tag("light")
 final class EmbeddedProcessIT {
     private static final String PROGRAM = "io.balsa.bench.InsideNode";
 

@@ -1,6 +1,7 @@
 package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.ContendingClient;
@@ -96,10 +97,8 @@ final class VersionsIT {
     }
 
     @AfterEach
-    void stopReleasedNodes() throws Exception {
-        for (AutoCloseable node : releasedInJvm.values()) {
-            node.close();
-        }
+    void stopReleasedNodes() {
+        assertAll(releasedInJvm.values().stream().map(node -> node::close));
     }
 
     @ParameterizedTest
@@ -185,7 +184,8 @@ final class VersionsIT {
         if (today.running().contains(id)) {
             today.stop(id);
         } else if (releasedInJvm.containsKey(id)) {
-            releasedInJvm.remove(id).close();
+            assertThat(nodes.awaitStatus(id).node()).as("it still runs").isEqualTo(id);
+            ReleasedClasses.stopInOrder(releasedInJvm.remove(id));
         } else {
             assertThat(nodes.stop(id)).as("%s ends in order", id).isZero();
         }
