@@ -44,8 +44,12 @@ echo "$target for $seconds s"
 found=$home/src/test/resources/io/balsa/$(echo "$target" | tr . /)Inputs/read
 mkdir -p "$found"
 code=0
+# A short run ends before the optimizing compiler pays off.
+level=4
+[ "$seconds" -ge 30 ] || level=1
 # Jazzer also instruments the libraries that parse the bytes.
-"$java" -Xmx1g -cp "$classes" com.code_intelligence.jazzer.Jazzer --target_class="io.balsa.$target" \
+"$java" -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=$level -cp "$classes" \
+    com.code_intelligence.jazzer.Jazzer --target_class="io.balsa.$target" \
     --instrumentation_includes='io.balsa.**:com.fasterxml.jackson.**:com.typesafe.config.**' \
     -max_total_time="$seconds" -seed="${SEED:-0}" -artifact_prefix="$found/" >"$target.log" 2>&1 || code=$?
 rmdir -p --ignore-fail-on-non-empty "$found" 2>/dev/null || true
