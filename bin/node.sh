@@ -37,7 +37,7 @@ case $given in
 esac
 
 # Such a node also compiles the JDK's own code later. That saves a tenth of its start, but slows its first minutes of load.
-case $options in
+case "$options $given" in
     *TieredStopAtLevel=1*) options="-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,java/*.*,10.0 $options" ;;
 esac
 

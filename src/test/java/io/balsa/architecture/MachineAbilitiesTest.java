@@ -86,10 +86,19 @@ final class MachineAbilitiesTest {
     }
 
     private static List<Path> mainSources() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src"))) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> file.getName(2).toString().equals("java") && !file.startsWith("src/test"))
-                    .toList();
+        try (Stream<Path> folders = Files.walk(Path.of("src"), 2)) {
+            List<Path> sources = new ArrayList<>();
+            for (Path folder : folders.filter(one -> one.endsWith("java") && !one.startsWith("src/test"))
+                    .toList()) {
+                sources.addAll(sourcesIn(folder));
+            }
+            return sources;
+        }
+    }
+
+    private static List<Path> sourcesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList();
         }
     }
 }

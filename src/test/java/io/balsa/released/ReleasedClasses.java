@@ -55,8 +55,8 @@ public final class ReleasedClasses extends URLClassLoader {
         }
     }
 
-    /** Closes a node, and fails if it reports a failure. The first release reports none. */
-    public static void stopInOrder(AutoCloseable node) throws Exception {
+    /** Closes a node, and fails if it had ended by itself or does not end. The first release tells neither. */
+    public static void stop(AutoCloseable node) throws Exception {
         node.close();
         for (Method method : node.getClass().getMethods()) {
             if (method.getName().equals("whenStopped")) {

@@ -60,7 +60,7 @@ public final class Plan {
 
     private void checkVariant(String name, String changes) {
         for (String word : Subject.variant(name, changes).options()) {
-            if (!word.startsWith("-")) {
+            if (word.matches("[^-@=][^=]*/[^=]*")) {
                 throw new ParameterException(
                         spec.commandLine(), word + " is no option of Java: name a folder with bin/java or bin/node.sh");
             }

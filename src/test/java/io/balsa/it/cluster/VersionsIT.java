@@ -185,7 +185,7 @@ final class VersionsIT {
             today.stop(id);
         } else if (releasedInJvm.containsKey(id)) {
             assertThat(nodes.awaitStatus(id).node()).as("it still runs").isEqualTo(id);
-            ReleasedClasses.stopInOrder(releasedInJvm.remove(id));
+            ReleasedClasses.stop(releasedInJvm.remove(id));
         } else {
             assertThat(nodes.stop(id)).as("%s ends in order", id).isZero();
         }
