@@ -12,11 +12,8 @@ public final class PollInterval {
     /** The shortest interval, in which a server may be asked for the leader again. */
     public static final Duration SHORTEST = Duration.ofMillis(20);
 
-    /** Number of short intervals before they become longer. */
+    /** Number of short intervals before they become longer. Most elections take less time. */
     private static final int SHORT_INTERVALS = 10;
-
-    /** The same for a client in the process of a node. These intervals outlast most elections. */
-    private static final int SHORT_INTERVALS_AT_NODE = 50;
 
     private static final int MOST_DOUBLINGS = 3;
 
@@ -43,13 +40,11 @@ public final class PollInterval {
      * Returns the interval while no leader is known.
      *
      * @param untilThen the nanoseconds until a request must be ended
-     * @param atNode whether a node runs in the client's process
      */
-    Duration withoutLeader(long untilThen, boolean atNode) {
+    Duration withoutLeader(long untilThen) {
         checksWithoutLeader++;
         longInterval = false;
-        int shortOnes = atNode ? SHORT_INTERVALS_AT_NODE : SHORT_INTERVALS;
-        int doublings = Math.min(Math.max(checksWithoutLeader - shortOnes, 0), MOST_DOUBLINGS);
+        int doublings = Math.min(Math.max(checksWithoutLeader - SHORT_INTERVALS, 0), MOST_DOUBLINGS);
         return Duration.ofNanos(Math.max(SHORTEST.toNanos(), Math.min(SHORTEST.toNanos() << doublings, untilThen)));
     }
 }

@@ -174,9 +174,7 @@ public final class RequestDispatcher {
                 || sender.hasMoreToSend()
                 || settings.timeout().compareTo(SHORT_TIMEOUT) < 0;
         Duration interval = endpoints.leader(context.nanos()).isEmpty()
-                ? pollInterval.withoutLeader(
-                        untilRelayedDeadline(context.nanos()),
-                        endpoints.all().stream().anyMatch(Endpoint::isLocal))
+                ? pollInterval.withoutLeader(untilRelayedDeadline(context.nanos()))
                 : pollInterval.withLeader(soon ? 0 : silenceCheck.untilDue(context.nanos()));
         nextTick = context.nanos() + interval.toNanos();
         return interval;

@@ -27,16 +27,10 @@ public abstract class Endpoint {
     /** Interval at which a server that answers is asked for the leader. It becomes longer with time. */
     static final long ASK = Duration.ofMillis(20).toNanos();
 
-    /** Number of questions before the interval becomes longer, so that many clients do not slow an election down. */
+    /** Number of questions before the interval becomes longer. Most elections take less time. */
     private static final int SHORT_INTERVALS = 10;
 
     private static final int MOST_DOUBLINGS = 3;
-
-    /**
-     * For this long, the interval stays short for a node in the client's own process. It has few such clients, and they
-     * should learn of a new leader as soon as the node does.
-     */
-    private static final long EAGER_SEARCH = Duration.ofSeconds(1).toNanos();
 
     /** After this time without a question the interval is short again. */
     private static final long RESET_AFTER = Duration.ofSeconds(1).toNanos();
@@ -216,9 +210,6 @@ public abstract class Endpoint {
     private long pause(long now) {
         if (!answers(now) && unanswered > 0) {
             return PROBE.nanos(unanswered, probedAt);
-        }
-        if (isLocal() && probedAt - askingSince < EAGER_SEARCH) {
-            return ASK / 2; // below the interval of the client's checks, so that each check may ask
         }
         long byCount = ASK << Math.min(Math.max(asked - SHORT_INTERVALS, 0), MOST_DOUBLINGS);
         long byTime = Math.min((probedAt - askingSince) / PARTS_OF_SEARCH, LONGEST_ASK);

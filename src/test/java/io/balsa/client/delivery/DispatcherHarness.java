@@ -6,7 +6,6 @@ import io.balsa.client.RequestQueue;
 import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
-import io.balsa.client.link.LocalLink;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
@@ -31,21 +30,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
 /** A request dispatcher without actors. The test takes the part of the servers and the clock. */
 final class DispatcherHarness implements RequestDispatcher.Context {
     static final String S1 = "pekko://raft@s1:1/user/raft";
     static final String S2 = "pekko://raft@s2:2/user/raft";
-    private static final String OWN = "pekko://raft@own:3/user/raft";
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Map<String, Deque<Sent>> sent = new LinkedHashMap<>();
     private final List<Endpoint> asked = new ArrayList<>();
     private final Set<String> probed = new HashSet<>();
     private final List<Long> checks = new ArrayList<>();
-    private final Endpoints<ActorEndpoint> endpoints = new Endpoints<>(address ->
-            new ActorEndpoint(address, address.equals(OWN) ? ownNode() : dial(address), new Client(null, null)));
+    private final Endpoints<ActorEndpoint> endpoints =
+            new Endpoints<>(address -> new ActorEndpoint(address, dial(address), new Client(null, null)));
     private final RequestDispatcher dispatcher;
     private long nanos = Duration.ofDays(1).toNanos();
     private long released;
@@ -61,15 +58,6 @@ final class DispatcherHarness implements RequestDispatcher.Context {
 
     static DispatcherHarness withRoom() {
         return new DispatcherHarness(new ClientSettings(TIMEOUT, 2, 1 << 20, 1 << 20, 100, false));
-    }
-
-    /** Returns a client in whose process a third server runs. */
-    static DispatcherHarness atNode() {
-        return withRoom().answers(OWN);
-    }
-
-    private static Link ownNode() {
-        return new LocalLink(TestInbox.<RaftMessage>create().getRef());
     }
 
     @Override

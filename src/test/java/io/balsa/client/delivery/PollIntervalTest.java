@@ -46,18 +46,8 @@ final class PollIntervalTest {
         assertThat(checks).isLessThan(50);
     }
 
-    @Test
-    void aLoneRequestAtANodeIsCheckedOftenForASecond() {
-        DispatcherHarness client = DispatcherHarness.atNode();
-        client.submit(1);
-
-        assertThat(Stream.generate(client::pace).limit(50)).containsOnly(20L);
-        assertThat(Stream.generate(client::pace).limit(3)).containsExactly(40L, 80L, 160L);
-    }
-
     private List<Long> withoutLeader(int times) {
-        return Stream.generate(
-                        () -> pollInterval.withoutLeader(Long.MAX_VALUE, false).toMillis())
+        return Stream.generate(() -> pollInterval.withoutLeader(Long.MAX_VALUE).toMillis())
                 .limit(times)
                 .toList();
     }

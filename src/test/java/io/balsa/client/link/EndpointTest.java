@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
-import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
 final class EndpointTest {
-    private ActorEndpoint endpoint =
+    private final ActorEndpoint endpoint =
             new ActorEndpoint("pekko://raft@127.0.0.1:7051/user/raft", message -> {}, new Client(null, null));
     private long now = Duration.ofDays(1).toNanos();
 
@@ -25,18 +23,6 @@ final class EndpointTest {
 
         assertThat(pauses.subList(0, 10)).allMatch(pause -> pause >= 10 && pause <= 20);
         assertThat(pauses.subList(13, 16)).allMatch(pause -> pause >= 80 && pause <= 160);
-    }
-
-    /** With the default timeouts, the new leader is elected after more than half a second. */
-    @Test
-    void theNodeInThisProcessIsAskedOftenUntilAnElectionIsOver() {
-        LocalLink link = new LocalLink(TestInbox.<RaftMessage>create().getRef());
-        endpoint = new ActorEndpoint(endpoint.address(), link, new Client(null, null));
-
-        List<Long> pauses = pauses(110);
-
-        assertThat(pauses.subList(0, 90)).containsOnly(10L);
-        assertThat(pauses.subList(105, 110)).allMatch(pause -> pause >= 80);
     }
 
     @Test
