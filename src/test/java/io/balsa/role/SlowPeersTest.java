@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
@@ -56,6 +58,18 @@ final class SlowPeersTest {
         announce(1_000);
 
         assertThat(timeUntil(PreCandidate.NAME)).isBetween(3_000, 3_700);
+    }
+
+    /** The other process may also be a mistake beside the real leader, so the leader's delay is still allowed for. */
+    @Test
+    void aFollowerWaitsLessForASlowLeaderWhoseNameComesWithAnotherFolder() {
+        heartbeat();
+        announce(2_000);
+        server.silence(N2);
+        Sender emptied = new Sender("test", "main", N2, ServerHarness.N1, 4711, 0);
+        server.tell(Hellos.from(emptied, "pekko://raft@127.0.0.1:7999/user/raft"));
+
+        assertThat(timeUntil(PreCandidate.NAME)).isBetween(2_000, 3_500);
     }
 
     @Test

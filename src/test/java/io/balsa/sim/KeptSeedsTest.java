@@ -34,6 +34,12 @@ final class KeptSeedsTest {
         assertThat(Seeds.run(RunPlan.of(26, FaultProfile.LEASES)).hash()).isNotZero();
     }
 
+    /** A leader whose link was slow loses its disk. Its followers must stop allowing for that link. */
+    @Test
+    void aSlowLeaderThatReturnsWithoutItsDiskIsNotWaitedFor() {
+        assertThat(Seeds.run(RunPlan.of(1453, FaultProfile.ALL)).hash()).isNotZero();
+    }
+
     /** A bit is to change on a full disk, whose log must first begin anew after a snapshot. */
     @Test
     void aBitMayChangeOnAFullDisk() {

@@ -151,7 +151,19 @@ public final class PeerLink {
 
     /** The delay in nanoseconds with which the peer reaches a majority, as its last {@link Hello} says. */
     long announcedDelay() {
-        return delay.announced();
+        return isGone() ? 0 : delay.announced();
+    }
+
+    /**
+     * Whether a process with another data folder or history has taken the peer's place, and the peer itself has been
+     * silent for longer than its delay explains. That delay then says nothing, and no greeting will correct it.
+     */
+    boolean isGone() {
+        if (!replaced || lastHeard == NEVER) {
+            return replaced;
+        }
+        long explained = Math.max(delay.nanos(), delay.announced());
+        return !clock.isWithin(clock.timing().quietAfter().plusNanos(explained), lastHeard);
     }
 
     /** Keeps a {@link Hello} that has just arrived, and measures the link with its stamp. */

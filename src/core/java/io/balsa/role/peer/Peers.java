@@ -291,9 +291,9 @@ public final class Peers {
                 : knows(server) ? link(server).announcedDelay() : 0;
     }
 
-    /** The recent delay of the link to a peer in nanoseconds; 0 for an unknown peer. */
+    /** The recent delay of the link to a peer in nanoseconds; 0 for a peer that is unknown or gone. */
     public long delayTo(NodeId peer) {
-        return knows(peer) ? link(peer).delay() : 0;
+        return knows(peer) && !link(peer).isGone() ? link(peer).delay() : 0;
     }
 
     /** Sends entries or a part of a snapshot, if the peer is known; see {@link PeerLink#sendData}. */
