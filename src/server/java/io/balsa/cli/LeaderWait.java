@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Waits out an election, within the timeout of the command line. */
+/** Waits out an election or a transfer, within the timeout of the command line. */
 final class LeaderWait {
     private LeaderWait() {}
 
@@ -16,7 +16,7 @@ final class LeaderWait {
      * @throws Failure when no member answers
      */
     static ClusterView forAny(ClientMain client) {
-        return until(client, client.cluster()::view, view -> view.leading().isPresent());
+        return until(client, client.cluster()::view, LeaderWait::isLed);
     }
 
     /**
@@ -25,9 +25,13 @@ final class LeaderWait {
      * @throws Failure when no member answers
      */
     static Optional<ClusterView> forOneAfter(long term, ClientMain client) {
-        Predicate<ClusterView> isNewer =
-                view -> view.term() > term && view.leading().isPresent();
+        Predicate<ClusterView> isNewer = view -> view.term() > term && isLed(view);
         return Optional.of(until(client, client.cluster()::view, isNewer)).filter(isNewer);
+    }
+
+    /** Whether a leader answers and takes requests. During a transfer it still has the role, but names no leader. */
+    static boolean isLed(ClusterView view) {
+        return view.leading().isPresent() && view.leader().isPresent();
     }
 
     /** Repeats a request until its answer is good, and returns the last answer. */

@@ -234,7 +234,7 @@ final class MemberVerbs {
         try {
             problem = await(client.cluster()
                             .nodes()
-                            .changeMembers(view.leaderAddress().orElseThrow(), members))
+                            .changeMembers(view.leaderAddress().orElseThrow(() -> noLeader(view)), members))
                     .refusal()
                     .map(why -> new RefusedChange(view, members).failure(why).getMessage());
         } catch (Failure unanswered) {

@@ -88,6 +88,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private Optional<String> obstacle = Optional.empty();
     private boolean led = true;
     private long viewsUntilElected = Long.MAX_VALUE;
+    private String roleWithoutLeader = "Candidate";
     private int unreadyRequests;
     private boolean unheard;
     private String leader = "n1";
@@ -187,6 +188,12 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     void electAfter(int views) {
         loseLeader();
         this.viewsUntilElected = views;
+    }
+
+    /** Lets so many views show a leader that tries to hand over, and so names no leader. */
+    void transferFor(int views) {
+        electAfter(views);
+        roleWithoutLeader = "Leader";
     }
 
     boolean isClosed() {
@@ -324,7 +331,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
                 "demo",
                 "main",
                 leader,
-                led ? "Leader" : "Candidate",
+                led ? "Leader" : roleWithoutLeader,
                 term,
                 Optional.of(leader),
                 led ? Optional.of(leader) : Optional.empty(),

@@ -34,6 +34,24 @@ final class LeaderWaitTest {
         assertThat(cluster.changes().size() + cluster.transferRequests().size()).isOne();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "leader transfer n2",
+                "member add n4 127.0.0.1:7054",
+                "member demote n2",
+                "member remove n2",
+                "member replace n2 n4 127.0.0.1:7054"
+            })
+    void aChangeIsRequestedOnceAfterATransfer(String verb) {
+        cluster.transferFor(3);
+
+        Result result = run("--timeout=1m " + verb);
+
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(cluster.changes().size() + cluster.transferRequests().size()).isOne();
+    }
+
     @Test
     void aChangeIsRepeatedUntilTheNewLeaderIsReady() {
         cluster.becomeReadyAfter(2);
