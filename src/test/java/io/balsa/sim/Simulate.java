@@ -240,6 +240,7 @@ final class Simulate implements Callable<Integer> {
             failures.get(failed).add(line.substring(1));
         } else if (words[0].equals("failed")) {
             failures.put(Long.parseLong(words[1]), new ArrayList<>(List.of(line)));
+            System.err.println("seed " + words[1] + " has failed; its report follows at the end");
             if (untilFailure) {
                 stopAll();
             }
