@@ -79,7 +79,9 @@ final class NodeScriptIT {
         int port = Ports.free();
         Process process = startNode("unpacked", node, port);
 
-        Shell.Result put = Shell.run(client.toString(), "--endpoints", "127.0.0.1:" + port, "put", "k", "v");
+        // Without class archives, the first request loads Artery and Jackson on both sides. That alone takes seconds.
+        Shell.Result put =
+                Shell.run(client.toString(), "--endpoints", "127.0.0.1:" + port, "--timeout", "1m", "put", "k", "v");
         assertThat(put.code()).as(put.err()).isZero();
         process.destroy();
         assertThat(process.waitFor(10, TimeUnit.SECONDS))
