@@ -43,7 +43,7 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
                 Failure.unavailable(view.whyNoLeader()).alsoHinting("without a leader, stop a node and add --data DIR");
         Optional<EntryId> newest = view.mostUpToDate().map(BackupPieces::lastEntry);
         Optional<ClusterView.Node> lastCopy = view.answering().stream()
-                .filter(node -> !LeaderWait.isLed(view) && hasLostFolder(node))
+                .filter(node -> !view.isLed() && hasLostFolder(node))
                 .filter(node -> newest.equals(Optional.of(lastEntry(node))))
                 .findFirst();
         try {

@@ -16,7 +16,7 @@ final class LeaderWait {
      * @throws Failure when no member answers
      */
     static ClusterView forAny(ClientMain client) {
-        return until(client, client.cluster()::view, LeaderWait::isLed);
+        return until(client, client.cluster()::view, ClusterView::isLed);
     }
 
     /**
@@ -25,13 +25,8 @@ final class LeaderWait {
      * @throws Failure when no member answers
      */
     static Optional<ClusterView> forOneAfter(long term, ClientMain client) {
-        Predicate<ClusterView> isNewer = view -> view.term() > term && isLed(view);
+        Predicate<ClusterView> isNewer = view -> view.term() > term && view.isLed();
         return Optional.of(until(client, client.cluster()::view, isNewer)).filter(isNewer);
-    }
-
-    /** Whether a leader answers and takes requests. During a transfer it still has the role, but names no leader. */
-    static boolean isLed(ClusterView view) {
-        return view.leading().isPresent() && view.leader().isPresent();
     }
 
     /** Repeats a request until its answer is good, and returns the last answer. */

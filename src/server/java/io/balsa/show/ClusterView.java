@@ -133,6 +133,11 @@ public record ClusterView(
         return leading(statuses());
     }
 
+    /** Whether a leader answers and takes requests. During a transfer it still has the role, but names no leader. */
+    public boolean isLed() {
+        return leading().isPresent() && leader.isPresent();
+    }
+
     /**
      * Returns the member with the most up-to-date log among those that answered: the one to ask when there is no
      * leader.
@@ -162,9 +167,10 @@ public record ClusterView(
         return leading().map(status -> nodes.get(status.node())).or(this::mostUpToDate);
     }
 
-    /** Returns the reason why {@link #leading} is empty. */
+    /** Returns the reason why {@link #isLed} is false. */
     public String whyNoLeader() {
         return leader.map(silent -> "the leader " + silent + " does not answer")
+                .or(() -> leading().map(last -> last.node() + " is transferring its leadership"))
                 .orElse("there is no leader in term " + term);
     }
 

@@ -95,6 +95,18 @@ final class ClusterViewTest {
     }
 
     @Test
+    void aLeaderThatTransfersItsLeadershipLeadsNoMore() {
+        Status transferring = new Draft("n1", "Leader", 3, 10, Optional.empty(), true).peers(others("n2", "n3"));
+
+        ClusterView view = ClusterView.of(ASKED, Map.of("a1", transferring, "a2", follower));
+
+        assertThat(view.isLed()).isFalse();
+        assertThat(view.whyNoLeader()).isEqualTo("n1 is transferring its leadership");
+        assertThat(ClusterView.of(ASKED, Map.of("a1", leader, "a2", follower)).isLed())
+                .isTrue();
+    }
+
+    @Test
     void theQuorumIsLostWithoutALeader() {
         Status alone = new Draft("n2", "PreCandidate", 3, 10, Optional.empty(), false).peers(others("n1", "n3"));
 

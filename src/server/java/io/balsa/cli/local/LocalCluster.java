@@ -84,10 +84,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits for a leader that hears a majority, in a newer term than this one. */
     public ClusterView awaitLeader(long term) throws LocalFailure {
-        return await(
-                "no leader",
-                nodes.size() / 2 + 1,
-                view -> view.leading().isPresent() && view.quorum() && view.term() > term);
+        return await("no leader", nodes.size() / 2 + 1, view -> view.isLed() && view.quorum() && view.term() > term);
     }
 
     /** Waits until every node has applied everything up to {@code index}. */

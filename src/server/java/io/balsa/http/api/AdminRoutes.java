@@ -191,7 +191,7 @@ public record AdminRoutes(Gateway gateway, Duration timeout) {
     /** Returns the view as soon as a member leads in a newer term. */
     private CompletionStage<ClusterView> awaitNextLeader(long term, long end) {
         return viewAfterChange().thenCompose(view -> {
-            if (view.term() > term && view.leading().isPresent()) {
+            if (view.term() > term && view.isLed()) {
                 return CompletableFuture.completedFuture(view);
             }
             if (System.nanoTime() - end > 0) {
