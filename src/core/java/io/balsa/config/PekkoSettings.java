@@ -168,24 +168,27 @@ public final class PekkoSettings {
         ConfigReader configReader = ConfigFiles.reader(config, "configuration");
         try {
             KeyFiles files = KeyFiles.read(tls);
-            CertificateIdentity identity = files.identity();
-            String host = HostName.bare(config.getString(CANONICAL + "hostname"));
-            self.filter(id -> isTls(config) && !files.isFor(host))
-                    .ifPresent(id -> configReader.reject(
-                            tls.own().setting(),
-                            "holds a certificate that does not name %s, where peers dial this node, so that none would"
-                                            .formatted(host)
-                                    + " take it; bin/certs.sh node %s %s makes one".formatted(id, host)));
-            self.filter(id -> !identity.equals(new CertificateIdentity(CertificateIdentity.Kind.NODE, id.name())))
-                    .ifPresent(id -> configReader.reject(
-                            tls.own().setting(),
-                            "holds the certificate of %s, and raft.node-id is %s; it needs the URI urn:balsa:node:%s,"
-                                            .formatted(identity, id, id)
-                                    + " as bin/certs.sh node %s makes it".formatted(id)));
+            self.flatMap(id -> objection(files, id, config))
+                    .ifPresent(why -> configReader.reject(tls.own().setting(), why));
         } catch (UnusableFileException unusable) {
             report(configReader, unusable);
         }
         configReader.throwIfInvalid();
+    }
+
+    /** Says why a node cannot use a certificate. The owner comes first, because another's file has other hosts too. */
+    private static Optional<String> objection(KeyFiles files, NodeId id, Config config) {
+        String host = HostName.bare(config.getString(CANONICAL + "hostname"));
+        String command = "bin/certs.sh node " + id + " " + host;
+        if (!files.identity().equals(new CertificateIdentity(CertificateIdentity.Kind.NODE, id.name()))) {
+            return Optional.of("holds the certificate of " + files.identity() + ", and raft.node-id is " + id
+                    + ": use the file of " + id + ", or correct raft.node-id. A new certificate needs the URI"
+                    + " urn:balsa:node:" + id + ", as " + command + " makes it");
+        } else if (isTls(config) && !files.isFor(host)) {
+            return Optional.of("holds a certificate that does not name " + host + ", where peers dial this node, so"
+                    + " that none would take it; " + command + " makes one");
+        }
+        return Optional.empty();
     }
 
     /**

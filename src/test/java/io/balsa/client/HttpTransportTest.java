@@ -297,7 +297,7 @@ final class HttpTransportTest {
 
     @ParameterizedTest
     @CsvSource({
-        "HTTP/1.1 401 Unauthorized, set raft.client.token",
+        "HTTP/1.1 401 Unauthorized, set raft.client.token-file",
         "HTTP/1.1 404 Not Found, too old for this client",
         "HTTP/1.1 101 Switching Protocols, another program accepts WebSockets",
         "SSH-2.0-OpenSSH, check that this is raft.http.port"

@@ -103,6 +103,17 @@ final class AccessTest {
         assertThatThrownBy(node(line)::requireKeys).hasMessageContaining("admin n1");
     }
 
+    @Test
+    void theFileOfAnotherHostIsOneMistakeThatACopyMends() throws IOException {
+        CertificateAuthority ours = new CertificateAuthority("ours");
+        String line = tls(ours) + "raft.peers.n1 = \"pekko://raft@db1.example:7051/user/raft\"\n";
+        ours.issue(folder.resolve("keys"), "urn:balsa:node:n2");
+
+        assertThatThrownBy(node(line)::requireKeys)
+                .hasMessageContainingAll("node n2", "use the file of n1")
+                .hasMessageNotContaining("does not name");
+    }
+
     /**
      * Otherwise the node starts and all peers reject it. After a rotation of all certificates this would affect every
      * node.

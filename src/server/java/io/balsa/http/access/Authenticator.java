@@ -19,6 +19,9 @@ import org.apache.pekko.http.javadsl.model.headers.TlsSessionInfo;
 /** Authenticates the sender of a request by token or certificate, and checks the sender's role. Thread-safe. */
 @InternalApi
 public final class Authenticator {
+    private static final String SEND_A_TOKEN =
+            "send the header Authorization: Bearer TOKEN, with a token from the node's raft.http.token-file";
+
     private static final String SCHEME = "Bearer ";
 
     private final HttpSettings.Access access;
@@ -77,10 +80,10 @@ public final class Authenticator {
 
     private String reason(boolean hasToken) {
         if (hasToken) {
-            return "the token is not known here; send Authorization: Bearer TOKEN with one of raft.http.token-file";
+            return "the token is not known here; " + SEND_A_TOKEN;
         }
         return tokens.isPresent()
-                ? "send Authorization: Bearer TOKEN with one of raft.http.token-file"
+                ? SEND_A_TOKEN
                 : "use a certificate of this cluster that has not expired; bin/certs.sh client makes one";
     }
 
