@@ -1,15 +1,19 @@
 package io.balsa.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.Stored;
 import io.balsa.machine.apply.DiskApplier;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.sim.disk.SimDisk;
+import io.balsa.storage.FolderRefusedException;
 import io.balsa.store.Pairs;
 import io.balsa.store.StoreRig;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -174,6 +178,31 @@ final class KvOnDiskTest {
             assertThat(machine.nextExpiry())
                     .isEqualTo(ends.values().stream().min(Long::compare).orElse(SessionMachine.NEVER));
         }
+    }
+
+    @Test
+    void aStoreMovesOnlyToAHeapThatHasRoomForIt() throws IOException {
+        StoreRig rig = new StoreRig();
+        KeyValueMachine onDisk = new KeyValueMachine();
+        onDisk.attach(rig.host("", true));
+        onDisk.formatLevel(FormatLevel.FOURTH, 0);
+        onDisk.apply(
+                new SessionMachine.Origin(7, 0, 0),
+                MachineOnRig.put("a", "v".repeat(1000)).encode());
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        onDisk.snapshot(snapshot);
+
+        assertThatThrownBy(() -> restore(rig.hostOnHeap("", 1000), snapshot))
+                .isInstanceOf(FolderRefusedException.class)
+                .hasMessageContainingAll("set raft.store.key-values = disk", "nothing is lost");
+        assertThat(restore(rig.hostOnHeap("", 2000), snapshot).size()).isOne();
+    }
+
+    private static KeyValueMachine restore(Stored.Host host, ByteArrayOutputStream snapshot) throws IOException {
+        KeyValueMachine machine = new KeyValueMachine();
+        machine.attach(host);
+        machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+        return machine;
     }
 
     @Test

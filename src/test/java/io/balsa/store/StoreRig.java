@@ -52,20 +52,16 @@ public final class StoreRig {
 
     /** Returns what a server gives to a machine. */
     public Stored.Host host(String machine, boolean withFiles) {
-        return new Host(new Space(store, machine), withFiles);
+        return new Host(new Space(store, machine), withFiles, true, Long.MAX_VALUE);
     }
 
-    private record Host(Space space, boolean snapshotHasFiles) implements Stored.Host {
-        @Override
-        public boolean wantsDisk() {
-            return true;
-        }
+    /** Does {@link #host} for a server that wants the state on a heap with room for so many bytes. */
+    public Stored.Host hostOnHeap(String machine, long heapLimit) {
+        return new Host(new Space(store, machine), true, false, heapLimit);
+    }
 
-        @Override
-        public long heapLimit() {
-            return Long.MAX_VALUE;
-        }
-
+    private record Host(Space space, boolean snapshotHasFiles, boolean wantsDisk, long heapLimit)
+            implements Stored.Host {
         @Override
         public void moved() {}
 

@@ -46,8 +46,12 @@ final class LanguagesIT {
     @TempDir
     Path folder;
 
-    /** Other digits and separators, other capitals, and no language at all. */
+    /**
+     * Other digits and separators, other capitals, and no language at all. In CI, the linter refuses code that uses the
+     * default locale, and {@code LocaleTest} writes a data folder in other languages.
+     */
     @Test
+    @Tag("soak")
     void aClusterStartsElectsCommitsAndComesBack() throws Exception {
         List<ProcessLocale> processLocales =
                 Stream.of("fa_IR", "tr_TR", "NONE").map(ProcessLocale::of).toList();
@@ -92,6 +96,21 @@ final class LanguagesIT {
         }
         nodes.awaitLeader();
         nodes.awaitEqualLogs();
+    }
+
+    /** As under cron and in containers. Java by itself would then find only files whose names are ASCII. */
+    @Test
+    void aNodeWithoutALocaleFindsItsFiles() throws Exception {
+        Path home = place().resolve("balsa");
+
+        Shell.Result checked = Shell.run(
+                ProcessLocale.of("NONE").environment(languages),
+                home.resolve("bin/node.sh").toString(),
+                "node-1.conf",
+                "--print-config");
+
+        assertThat(checked.code()).as(checked.err()).isZero();
+        assertThat(checked.text()).contains("node-1");
     }
 
     /** Without inodes no file can be created, however much space is free. The system reports it in its own language. */
