@@ -1,9 +1,9 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
 # Parts: seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak), rounds
-# (long forms of other tests), fuzz, long-run (real processes under all faults, for LONG_RUN_MINUTES, by default 120, from
-# LONG_RUN_SEED), release (publishes the last commit into a folder, and installs it as users do), kubernetes (needs a
-# cluster and two images: src/test/kubernetes/scenario.sh --help).
+# (long forms of other tests), spring (all applications with both versions of Boot), fuzz, long-run (real processes under
+# all faults, for LONG_RUN_MINUTES, by default 120, from LONG_RUN_SEED), release (publishes the last commit into a folder,
+# and installs it as users do), kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
 # Without PART all run except kubernetes, which uses the cluster that kubectl points at.
 # The output of each step is in target/soak, and a failure does not end the run.
 # The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
@@ -13,7 +13,7 @@ home=$(readlink -f "$0")
 home=${home%/bin/*}
 cd "$home"
 
-parts='seeds bugs tests rounds fuzz long-run release kubernetes'
+parts='seeds bugs tests rounds spring fuzz long-run release kubernetes'
 for part; do
     case " $parts --help -h " in
         *" $part "*) ;;
@@ -111,8 +111,11 @@ rounds() {
     longer EffectSimulationTest simulation.seeds=100
     longer RocksEngineTest,SimEngineContractTest balsa.engine.flips=300
     longer CodecPropertiesTest balsa.types.seeds=10000
-    step ScheduledJobIT mvn -B -ntp -b singlethreaded -Pall -pl src/spring/test/boot3,src/spring/test/boot4 -am \
-        -Dspotless.check.skip -Dcheckstyle.skip -Djacoco.skip -Dtest=none -Dit.test=ScheduledJobIT \
+}
+
+spring() {
+    step spring mvn -B -ntp -b singlethreaded -Pall -pl src/spring/test/boot3,src/spring/test/boot4 -am \
+        -Dspotless.check.skip -Dcheckstyle.skip -Djacoco.skip -Dtest=none -Dit.test='*IT' \
         -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dbalsa.spring.rounds=20 verify
 }
 

@@ -20,13 +20,14 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- It takes a minute, and the module for Boot 4 runs it. bin/soak.sh runs it in both. -->
+        <!-- These start whole applications, and the module for Boot 4 runs them. bin/soak.sh runs them in both. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <configuration>
             <excludes>
-              <exclude>**/ScheduledJobIT.java</exclude>
+              <exclude>**/it/*IT.java</exclude>
+              <exclude>**/LifeCycleIT.java</exclude>
               <exclude>**/*$*</exclude>
             </excludes>
           </configuration>

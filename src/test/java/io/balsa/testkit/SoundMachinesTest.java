@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 final class SoundMachinesTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 8);
 
+    /** In CI, {@code BankSimulationTest} plays the same machine. */
     @Test
+    @Tag("soak")
     void theBank() {
         passes(Simulation.of(Bank::new)
                 .commands(SoundMachinesTest::transfer)
@@ -33,7 +35,9 @@ final class SoundMachinesTest {
                 .invariant(bank -> bank.total() == 1000));
     }
 
+    /** In CI, {@code BankUpgradeTest} plays the same upgrade. */
     @Test
+    @Tag("soak")
     void theUpgradeOfTheBank() {
         Simulation.Report report = passes(Simulation.of(BankV2::new)
                 .upgradeFrom(Bank::new)

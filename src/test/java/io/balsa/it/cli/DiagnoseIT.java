@@ -24,7 +24,9 @@ final class DiagnoseIT {
     @TempDir
     private Path folder;
 
+    /** In CI, {@code DiagnosisTest} has these findings. */
     @Test
+    @Tag("soak")
     void findsAFrozenAndAKilledNodeAndTheLostQuorum() throws Exception {
         try (NodeProcesses nodes = new NodeProcesses(folder)) {
             nodes.startAll();

@@ -23,8 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
  * back. Half of them are actor clients, and half use HTTP. Most of each kind were told of one node only, so that they
  * stay with a leader that stands still. What they were told must fit some order in which one operation was done at a
  * time (linearizability). {@code -Dbalsa.linear.rounds=100} runs it long.
+ *
+ * <p>In CI, {@code SeedsTest} checks the history of each seed, {@code FaultsIT} freezes a real leader, and {@code
+ * VersionsIT} judges what real clients were told.
  */
-@Tag("long")
+@Tag("soak")
 final class LinearizableIT {
     private static final int ROUNDS = Integer.getInteger("balsa.linear.rounds", 1);
     private static final int CLIENTS = 16;

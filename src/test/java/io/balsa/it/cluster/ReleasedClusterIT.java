@@ -44,8 +44,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The data of a released cluster is upgraded with a quota below its state, while clients of that release follow the
  * log. Only the release runs in processes. The data has the ports of the nodes, so the test is skipped when one is in
  * use.
+ *
+ * <p>In CI, {@code ReleasedDataTest} opens this data, {@code QuotaTest} keeps a state that is above its first quota,
+ * and {@code VersionsIT} has released clients.
  */
-@Tag("long")
+@Tag("soak")
 final class ReleasedClusterIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int EXIT_QUOTA = 11;

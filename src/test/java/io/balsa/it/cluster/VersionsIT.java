@@ -17,9 +17,12 @@ import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.released.Release;
 import io.balsa.released.ReleasedClasses;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +104,13 @@ final class VersionsIT {
         assertAll(releasedInJvm.values().stream().map(node -> node::close));
     }
 
+    static List<Release> firstAndLastRelease() throws IOException {
+        Release first = Collections.min(Release.all(), Comparator.comparingInt(Release::formatLevel));
+        return List.of(first, Release.last());
+    }
+
     @ParameterizedTest
-    @MethodSource("io.balsa.released.Release#all")
+    @MethodSource("firstAndLastRelease")
     void aClusterIsUpgradedNodeByNodeAndItsLeaderGoesBackUnderLoad(Release release) throws Exception {
         releasedClasses = new ReleasedClasses(release, Version.libraries());
         upgrade(
@@ -111,6 +119,7 @@ final class VersionsIT {
                 id -> releasedInJvm.put(id, releasedClasses.startNode(NodesInTestJvm.config(folder, id, ""))));
     }
 
+    /** In CI, {@code ReleasedDataTest} has the data of each release, and {@code ReleasedMessagesTest} its messages. */
     @ParameterizedTest
     @MethodSource("io.balsa.released.Release#all")
     @Tag("soak")

@@ -51,7 +51,11 @@ final class DiscoveryIT {
         }
     }
 
+    /**
+     * In CI, {@code DiscoverySeedsTest} founds and joins under faults, and {@code EmbeddedDiscoveryIT} with real nodes.
+     */
     @Test
+    @Tag("soak")
     void twoPodsFoundAClusterAndAThirdJoinsIt() throws Exception {
         prepare(3, ".balsa");
         hosts.split("app-0");

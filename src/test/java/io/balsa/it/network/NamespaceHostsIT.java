@@ -12,8 +12,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and a client, each on its own machine, connected by host names alone. */
-@Tag("long")
+/**
+ * Nodes and a client, each on its own machine, connected by host names alone.
+ *
+ * <p>In CI, {@code ListeningAddressTest} and {@code HostNamesIT} have the rules for names, and the nodes of
+ * {@code NatAndProxyIT} have machines of their own.
+ */
+@Tag("soak")
 final class NamespaceHostsIT {
     private static final Map<String, String> ENDPOINTS =
             Map.of("db1", "db1:7051", "db2", "db2:7051", "db3", "db3:7051");
@@ -38,7 +43,6 @@ final class NamespaceHostsIT {
     }
 
     @Test
-    @Tag("soak")
     void itGoesOnWithoutItsLeader() throws Exception {
         try (NamespaceHosts namespaceHosts = NamespaceHosts.start("db1", "db2", "db3", "desk");
                 NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(ENDPOINTS), "")) {

@@ -35,8 +35,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shards with leases in two processes, beside three nodes. {@code -Dbalsa.shards=1000} is the long run. */
-@Tag("long")
+/**
+ * Shards with leases in two processes, beside three nodes. {@code -Dbalsa.shards=1000} is the long run.
+ *
+ * <p>In CI, {@code BalsaLeaseTest} renews a thousand leases, {@code BackAfterOutageIT} has shards that lose theirs, and
+ * {@code LockHoldersIT} kills holders.
+ */
+@Tag("soak")
 public final class ShardingLeaseIT {
     private static final int SHARDS = Integer.getInteger("balsa.shards", 40);
 

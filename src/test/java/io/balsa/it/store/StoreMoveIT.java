@@ -24,8 +24,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster under load moves its key-value store to disk and back, by restarting one node after the other. */
-@Tag("long")
+/**
+ * A cluster under load moves its key-value store to disk and back, by restarting one node after the other.
+ *
+ * <p>In CI, {@code StoreSeedsTest} moves the store under faults, {@code ReleasedDataOnDiskTest} moves it into RocksDB
+ * and back, and {@code KvOnDiskTest} refuses a heap that is too small.
+ */
+@Tag("soak")
 final class StoreMoveIT {
     /** More than the quota of the heap. */
     private static final int BULK = 100;

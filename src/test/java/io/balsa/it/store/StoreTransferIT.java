@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A follower needs a snapshot with several tables, while clients write and the leader takes newer snapshots. In CI,
- * {@code SnapshotFilesTest} and {@code SnapshotRetentionTest} stand in, and {@link StoreFaultsIT} kills both sides.
+ * {@code SnapshotFilesTest} and {@code SnapshotRetentionTest} stand in, and {@code StoreSeedsTest} crashes both sides.
  */
 @Tag("soak")
 final class StoreTransferIT {
