@@ -204,8 +204,10 @@ final class HttpVerbsIT {
     void locksAndElections() throws Exception {
         compare(HttpVerbsIT::withoutNumbers, session -> {
             session.run(42, "lock job --", "sh", "-c", "test \"$BALSA_FENCE\" -gt 0 && exit 42");
-            Running leading = session.begin("elect job --value me -- sleep 600");
-            Waiting.await("it leads", () -> session.unrecorded("elect job").code() == 0);
+            Path started = folder.resolve("elected-" + session.kind);
+            Running leading =
+                    session.begin("elect job --value me --", "sh", "-c", "touch " + started + "; exec sleep 600");
+            Waiting.await("its program runs", () -> Files.exists(started));
             assertThat(session.run(0, "elect job")).contains("me");
             session.run(0, "locks");
             session.run(1, "lock job --wait 0 -- true");

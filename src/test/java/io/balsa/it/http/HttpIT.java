@@ -343,6 +343,9 @@ final class HttpIT {
                 .as("to anybody")
                 .isEqualTo(200);
         assertProblem(nodes.post(1, "/api/v1/leader/transfer", "{\"to\":\"node-9\"}"), 404, "no-such-member");
+        assertThat(nodes.put(3, "/api/v1/kv/handed-over", "v").status())
+                .as("the new leader has committed something, and may change members")
+                .isEqualTo(201);
 
         String hostAndPort = "127.0.0.1:" + Ports.free();
         String address = "pekko://raft@" + hostAndPort + "/user/raft";

@@ -79,15 +79,11 @@ final class HttpLimitsIT {
             nodes.start(1);
             nodes.awaitReady(1);
 
-            try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), nodes.port(1))) {
-                String head = "PUT /api/v1/kv/slow HTTP/1.1\r\nHost: 127.0.0.1:" + nodes.port(1)
-                        + "\r\nContent-Length: 100000\r\n\r\nx";
-                slow.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
-                Waiting.await(
-                        "a refusal",
-                        () -> nodes.put(1, "/api/v1/kv/k", large, "Content-Range", "bytes 0-1/9")
-                                        .status()
-                                == 503);
+            // The refusal of either shows that the other one is counted.
+            try (Socket one = beginSlowly(nodes.port(1));
+                    Socket other = beginSlowly(nodes.port(1))) {
+                awaitRefusalOfEither(one, other);
+                assertThat(nodes.put(1, "/api/v1/kv/k", large).status()).isEqualTo(503);
                 assertThat(nodes.put(1, "/api/v1/kv/small", "v").status()).isEqualTo(201);
             }
 
@@ -104,10 +100,7 @@ final class HttpLimitsIT {
 
             try (Socket one = beginInChunks(nodes.port(1));
                     Socket other = beginInChunks(nodes.port(1))) {
-                Waiting.await("a refusal", () -> hasAnswer(one) || hasAnswer(other));
-                assertThat((hasAnswer(one) ? one : other).getInputStream().readNBytes(12))
-                        .asString(StandardCharsets.US_ASCII)
-                        .isEqualTo("HTTP/1.1 503");
+                awaitRefusalOfEither(one, other);
                 assertThat(putInChunks(nodes, 100)).isEqualTo(201);
             }
 
@@ -118,6 +111,18 @@ final class HttpLimitsIT {
     private static Socket beginInChunks(int port) throws Exception {
         String head = "PUT /api/v1/kv/slow HTTP/1.1\r\nHost: 127.0.0.1:" + port;
         return RawHttp.send(port, head, "Transfer-Encoding: chunked", "", "20000", "x".repeat(0x20000), "");
+    }
+
+    private static Socket beginSlowly(int port) throws Exception {
+        String head = "PUT /api/v1/kv/slow HTTP/1.1\r\nHost: 127.0.0.1:" + port;
+        return RawHttp.send(port, head, "Content-Length: 100000", "", "x");
+    }
+
+    private static void awaitRefusalOfEither(Socket one, Socket other) throws Exception {
+        Waiting.await("a refusal", () -> hasAnswer(one) || hasAnswer(other));
+        assertThat((hasAnswer(one) ? one : other).getInputStream().readNBytes(12))
+                .asString(StandardCharsets.US_ASCII)
+                .isEqualTo("HTTP/1.1 503");
     }
 
     private static boolean hasAnswer(Socket socket) throws Exception {

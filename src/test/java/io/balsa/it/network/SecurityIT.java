@@ -129,9 +129,9 @@ final class SecurityIT {
         Path nobody = OURS.issue(file("nobody"), "urn:elsewhere:node:node-1");
 
         for (Path keys : List.of(theirs, old, writer, nobody)) {
-            assertThat(TlsClient.isHeard(nodes.port("node-1"), keys, file("trust")))
+            assertThat(TlsClient.isRefused(nodes.port("node-1"), keys, file("trust")))
                     .as(keys.toString())
-                    .isFalse();
+                    .isTrue();
         }
         assertThat(TlsClient.isHeard(nodes.port("node-1"), file("alice"), file("trust")))
                 .as("alice")

@@ -38,6 +38,8 @@ final class LostFolderIT {
         Waiting.await(
                 "the others take writes",
                 () -> nodes.put(other, KEYS + "late", "3").status() < 300);
+        // The followers alone can commit that write, before the leader has handed over.
+        Waiting.await("another leader", () -> nodes.awaitLeader() != first);
         int second = nodes.awaitLeader();
         assertThat(second).isNotEqualTo(first);
 
