@@ -3,11 +3,13 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.ClientProcess.Result;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verbs that begin during an election. */
+/** Verbs that begin during an election or a transfer. */
 final class LeaderWaitTest {
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final ClientProcess clientProcess = new ClientProcess(cluster);
@@ -16,36 +18,32 @@ final class LeaderWaitTest {
         return clientProcess.run(line.split(" "));
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
+    static List<String> changes() {
+        return List.of(
                 "leader transfer n2",
                 "member add n4 127.0.0.1:7054",
                 "member demote n2",
                 "member remove n2",
-                "member replace n2 n4 127.0.0.1:7054"
-            })
-    void aChangeIsRequestedOnceAfterTheElection(String verb) {
-        cluster.electAfter(3);
-
-        Result result = run("--timeout=1m " + verb);
-
-        assertThat(result.code()).as(result.err()).isZero();
-        assertThat(cluster.changes().size() + cluster.transferRequests().size()).isOne();
+                "member replace n2 n4 127.0.0.1:7054");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "leader transfer n2",
-                "member add n4 127.0.0.1:7054",
-                "member demote n2",
-                "member remove n2",
-                "member replace n2 n4 127.0.0.1:7054"
-            })
+    @MethodSource("changes")
+    void aChangeIsRequestedOnceAfterTheElection(String verb) {
+        cluster.electAfter(3);
+
+        assertIsRequestedOnce(verb);
+    }
+
+    @ParameterizedTest
+    @MethodSource("changes")
     void aChangeIsRequestedOnceAfterATransfer(String verb) {
         cluster.transferFor(3);
 
+        assertIsRequestedOnce(verb);
+    }
+
+    private void assertIsRequestedOnce(String verb) {
         Result result = run("--timeout=1m " + verb);
 
         assertThat(result.code()).as(result.err()).isZero();
