@@ -237,7 +237,7 @@ final class LockVerbIT {
 
     @Test
     void aLostLockEndsTheProgramWithACodeOfItsOwn() throws Exception {
-        try (Background holder = client(overArtery, "lock", "lost", "--ttl", "6s", "--", "sh", "-c", RUNS_ON)) {
+        try (Background holder = client(overArtery, "lock", "lost", "--ttl", "2s", "--", "sh", "-c", RUNS_ON)) {
             holder.line();
             ProcessHandle program = holder.program();
             nodes.freeze("node-1");
