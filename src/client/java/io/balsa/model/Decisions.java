@@ -1,9 +1,11 @@
 package io.balsa.model;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,6 +19,7 @@ import java.util.TreeMap;
  * @param skipped the indexes of the last {@value #MAX_SKIPPED} commands that an operator had skipped, oldest first
  * @param versions the version that the cluster runs of each state machine, by its name; it has none of version 1
  * @param diskQuota how large the state on disk may grow
+ * @param layouts for Balsa's own use
  */
 @LowLevel
 public record Decisions(
@@ -25,17 +28,31 @@ public record Decisions(
         boolean restored,
         List<Long> skipped,
         SortedMap<String, Integer> versions,
-        DiskQuota diskQuota) {
+        DiskQuota diskQuota,
+        List<ShardLayout> layouts) {
     /** The decisions of a new cluster, and of every cluster below format level 4. */
     public static final Decisions NONE = new Decisions(0, 0, false, List.of());
 
     public static final int MAX_SKIPPED = 100;
 
+    @InternalApi
     public Decisions {
         skipped = List.copyOf(skipped);
+        layouts = List.copyOf(layouts);
         SortedMap<String, Integer> above = new TreeMap<>(versions);
         above.values().removeIf(version -> version <= 1);
         versions = Collections.unmodifiableSortedMap(above);
+    }
+
+    /** Decisions of a cluster that is one Raft group. */
+    public Decisions(
+            long quotaBytes,
+            long generation,
+            boolean restored,
+            List<Long> skipped,
+            SortedMap<String, Integer> versions,
+            DiskQuota diskQuota) {
+        this(quotaBytes, generation, restored, skipped, versions, diskQuota, List.of());
     }
 
     /** Decisions without state on disk. */
@@ -62,24 +79,24 @@ public record Decisions(
     public Decisions playing(String machine, int version) {
         SortedMap<String, Integer> next = new TreeMap<>(versions);
         next.put(machine, version);
-        return new Decisions(quotaBytes, generation, restored, skipped, next, diskQuota);
+        return new Decisions(quotaBytes, generation, restored, skipped, next, diskQuota, layouts);
     }
 
     public Decisions withQuota(long bytes) {
-        return new Decisions(bytes, generation, restored, skipped, versions, diskQuota);
+        return new Decisions(bytes, generation, restored, skipped, versions, diskQuota, layouts);
     }
 
     public Decisions withDiskQuota(DiskQuota next) {
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, next);
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, next, layouts);
     }
 
     /** The same decisions in a log that was restored or recovered by force. */
     public Decisions afterRestore() {
-        return new Decisions(quotaBytes, generation, true, skipped, versions, diskQuota);
+        return new Decisions(quotaBytes, generation, true, skipped, versions, diskQuota, layouts);
     }
 
     public Decisions inGeneration(long next) {
-        return new Decisions(quotaBytes, next, false, skipped, versions, diskQuota);
+        return new Decisions(quotaBytes, next, false, skipped, versions, diskQuota, layouts);
     }
 
     /** The same decisions, with one more command that no replica applies. */
@@ -87,6 +104,37 @@ public record Decisions(
         List<Long> more = new ArrayList<>(skipped);
         more.add(index);
         List<Long> last = more.subList(Math.max(0, more.size() - MAX_SKIPPED), more.size());
-        return new Decisions(quotaBytes, generation, restored, last, versions, diskQuota);
+        return new Decisions(quotaBytes, generation, restored, last, versions, diskQuota, layouts);
+    }
+
+    /** Returns the layouts of all sets of shards, in the order in which they were placed. */
+    @InternalApi
+    @Override
+    public List<ShardLayout> layouts() {
+        return layouts;
+    }
+
+    /** Returns the layout of a set of shards; empty until the set is placed. */
+    @InternalApi
+    public Optional<ShardLayout> layout(String set) {
+        return layouts.stream()
+                .filter(layout -> layout.set().name().equals(set))
+                .findFirst();
+    }
+
+    /** The same decisions, with one more set of shards. It needs format level 5. */
+    @InternalApi
+    public Decisions placing(ShardLayout layout) {
+        List<ShardLayout> more = new ArrayList<>(layouts);
+        more.add(layout);
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, more);
+    }
+
+    /** Names layouts only if there are any, because this text is in the log of every cluster. */
+    @Override
+    public String toString() {
+        return "Decisions[quotaBytes=" + quotaBytes + ", generation=" + generation + ", restored=" + restored
+                + ", skipped=" + skipped + ", versions=" + versions + ", diskQuota=" + diskQuota
+                + (layouts.isEmpty() ? "" : ", layouts=" + layouts) + "]";
     }
 }

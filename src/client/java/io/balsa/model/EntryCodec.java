@@ -46,7 +46,7 @@ final class EntryCodec {
      */
     private static final byte VERIFY = 1;
 
-    private static final int MAX_VARINT_BYTES = 10;
+    static final int MAX_VARINT_BYTES = 10;
 
     private EntryCodec() {}
 
@@ -209,6 +209,9 @@ final class EntryCodec {
         for (String machine : configuration.decisions().versions().keySet()) {
             bound += 2 * MAX_VARINT_BYTES + 3 * machine.length();
         }
+        for (ShardLayout layout : configuration.decisions().layouts()) {
+            bound += MAX_VARINT_BYTES + ShardLayoutCodec.bound(layout);
+        }
         return bound + (10 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
     }
 
@@ -234,23 +237,29 @@ final class EntryCodec {
         }
     }
 
+    /** Leaves out the parts at the end that are empty. */
     private static void writeDecisions(Decisions decisions, ByteBuffer out) {
         writeNumber(decisions.quotaBytes(), out);
         writeNumber(decisions.generation(), out);
         writeNumber(decisions.restored() ? 1 : 0, out);
         writeNumber(decisions.skipped().size(), out);
         decisions.skipped().forEach(index -> writeNumber(index, out));
-        boolean onDisk = !decisions.diskQuota().equals(DiskQuota.NONE);
-        if (onDisk || !decisions.versions().isEmpty()) {
+        boolean withLayouts = !decisions.layouts().isEmpty();
+        boolean withDiskQuota = withLayouts || !decisions.diskQuota().equals(DiskQuota.NONE);
+        if (withDiskQuota || !decisions.versions().isEmpty()) {
             writeNumber(decisions.versions().size(), out);
         }
         decisions.versions().forEach((machine, version) -> {
             writeText(machine, out);
             writeNumber(version, out);
         });
-        if (onDisk) {
+        if (withDiskQuota) {
             writeNumber(decisions.diskQuota().bytes(), out);
             writeNumber(decisions.diskQuota().keyValues() ? 1 : 0, out);
+        }
+        if (withLayouts) {
+            writeNumber(decisions.layouts().size(), out);
+            decisions.layouts().forEach(layout -> ShardLayoutCodec.write(layout, out));
         }
     }
 
@@ -270,7 +279,11 @@ final class EntryCodec {
             versions.put(readText(in), (int) readNumber(in));
         }
         DiskQuota onDisk = in.hasRemaining() ? new DiskQuota(readNumber(in), readNumber(in) != 0) : DiskQuota.NONE;
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk);
+        List<ShardLayout> layouts = new ArrayList<>();
+        for (long left = in.hasRemaining() ? readNumber(in) : 0; left > 0; left--) {
+            layouts.add(ShardLayoutCodec.read(in));
+        }
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, layouts);
     }
 
     private static Configuration readConfiguration(ByteBuffer in) {
@@ -311,13 +324,13 @@ final class EntryCodec {
         return nodes;
     }
 
-    private static void writeText(String text, ByteBuffer out) {
+    static void writeText(String text, ByteBuffer out) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         writeNumber(bytes.length, out);
         out.put(bytes);
     }
 
-    private static String readText(ByteBuffer in) {
+    static String readText(ByteBuffer in) {
         long length = readNumber(in);
         if (length < 0 || length > in.remaining()) {
             throw new IllegalArgumentException("a text of " + length + " bytes, with " + in.remaining() + " left");
@@ -331,7 +344,7 @@ final class EntryCodec {
      * Writes a variable-length integer: seven bits in each byte, lowest first, with the high bit set in all but the
      * last.
      */
-    private static void writeNumber(long number, ByteBuffer out) {
+    static void writeNumber(long number, ByteBuffer out) {
         long left = number;
         while ((left & ~0x7FL) != 0) {
             out.put((byte) (left | 0x80));
@@ -346,7 +359,7 @@ final class EntryCodec {
         return (bits + 6) / 7;
     }
 
-    private static long readNumber(ByteBuffer in) {
+    static long readNumber(ByteBuffer in) {
         long number = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             byte next = in.get();

@@ -31,7 +31,8 @@ public final class FormatLevel {
 
     /**
      * Every log has a {@link History} with an id, which each member keeps in its data folder. The key-value machine
-     * lists when values expire, and replaces a value without changing its expiry.
+     * lists when values expire, and replaces a value without changing its expiry. Decisions may have a {@link
+     * ShardLayout}.
      */
     public static final int FIFTH = 5;
 

@@ -36,6 +36,9 @@ import java.util.TreeSet;
  *       for it. In both cases one of its servers has saved the storage id of a founder outside the set.
  * </ul>
  *
+ * <p>The first election of a shard needs all founders too. Two nodes whose volumes were set back to a time before the
+ * shard would otherwise found it again while the third is down.
+ *
  * <p>Later elections need a majority, as always. So does the first one of the servers in {@code raft.peers}.
  */
 @InternalApi
@@ -46,23 +49,25 @@ public final class Founding {
 
     private final Node node;
     private final Joining joining;
+    private final boolean isShard;
     private final long startedAt;
     private OptionalLong greetedAt = OptionalLong.empty();
     private String reported = "";
 
-    public Founding(Node node, Joining joining) {
+    public Founding(Node node, Joining joining, boolean isShard) {
         this.node = node;
         this.joining = joining;
+        this.isShard = isShard;
         this.startedAt = node.clock().now();
     }
 
-    /** Whether this server uses discovery and its log is empty, so that its election would found a cluster. */
+    /** Whether this server uses discovery or is a shard, and its log is empty, so that it needs all founders. */
     public boolean isPending() {
-        return node.settings().membership().discovery().isPresent()
+        return (isShard || node.settings().membership().discovery().isPresent())
                 && node.log().last().equals(EntryId.NONE);
     }
 
-    /** The members of a new cluster. With discovery all founders have voted, so it names the data folder of each. */
+    /** The members of a new cluster. If all founders had to vote, it names the data folder of each. */
     public Configuration firstMembers() {
         Configuration first = node.settings().first();
         return isPending()
@@ -193,7 +198,21 @@ public final class Founding {
                         + " need raft.discovery.allow-join = on");
     }
 
+    /** Names the founders of a shard that are silent, or whose folder may not found it. */
+    private Optional<String> missingReplicas() {
+        Set<NodeId> missing = new TreeSet<>(founders());
+        missing.removeIf(founder -> founder.equals(node.id())
+                || (!node.peers().isQuiet(founder)
+                        && node.peers().lastHello(founder).filter(Hello::fresh).isPresent()));
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("it waits for " + missing + ". A shard needs all its nodes, with their first folders");
+    }
+
     private Optional<String> missingFounders() {
+        if (isShard) {
+            return missingReplicas();
+        }
         Set<NodeId> missing = new TreeSet<>(isPending() ? founders() : Set.of());
         missing.removeIf(founder -> founder.equals(node.id()) || joining.isReadyToFound(founder));
         return missing.isEmpty()

@@ -1,9 +1,11 @@
 package io.balsa.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
 import java.util.List;
@@ -74,6 +76,7 @@ public record Hello(
      * @param versions of its state machines that have versions
      * @param diskQuota how large the sender lets the state on disk grow
      * @param machines the names of its state machines that are not Balsa's own; older versions do not send them
+     * @param shards only in the main group of a node that declares shards
      */
     public record Replica(
             long quotaBytes,
@@ -85,7 +88,48 @@ public record Hello(
             List<Long> skipped,
             List<MachineVersion> versions,
             DiskQuota diskQuota,
-            Optional<List<String>> machines) {}
+            Optional<List<String>> machines,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeclaredShards> shards) {
+        /** The replica of a node that declares no shards. */
+        public Replica(
+                long quotaBytes,
+                Digests digests,
+                boolean suspended,
+                long appliedIndex,
+                long poisonIndex,
+                long refillAfter,
+                List<Long> skipped,
+                List<MachineVersion> versions,
+                DiskQuota diskQuota,
+                Optional<List<String>> machines) {
+            this(
+                    quotaBytes,
+                    digests,
+                    suspended,
+                    appliedIndex,
+                    poisonIndex,
+                    refillAfter,
+                    skipped,
+                    versions,
+                    diskQuota,
+                    machines,
+                    Optional.empty());
+        }
+    }
+
+    /**
+     * What the leader of the main group must know of a node to place shards on it.
+     *
+     * @param sets those whose state machine the node has
+     * @param zone the nodes of one zone may fail together; empty for none
+     * @param stored the names of the sets of which the node had a folder when it started
+     */
+    public record DeclaredShards(List<ShardSet> sets, String zone, List<String> stored) {
+        public DeclaredShards {
+            sets = List.copyOf(sets);
+            stored = List.copyOf(stored);
+        }
+    }
 
     /**
      * Two {@link FormatLevel}s of a server.

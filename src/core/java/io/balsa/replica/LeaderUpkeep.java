@@ -66,6 +66,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         keepTime();
         if (own.refill.damage().isEmpty()) {
             keepQuota();
+            placeShards();
             keepReplicas();
         }
     }
@@ -86,6 +87,12 @@ final class LeaderUpkeep implements Replica.Upkeep {
         Configuration next = own.quotas.agreed(node.configuration());
         if (!next.equals(node.configuration()) && leader.mayReconfigure() && propose(new Payload.Reconfigure(next))) {
             own.quotas.logChange(next.decisions());
+        }
+    }
+
+    private void placeShards() {
+        if (own.layouts.declared().isPresent() && leader.mayReconfigure()) {
+            own.layouts.withNextSet().map(Payload.Reconfigure::new).ifPresent(this::propose);
         }
     }
 

@@ -15,6 +15,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.StoreStatus;
+import io.balsa.role.state.HostedShards;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import io.balsa.storage.ReplicaFiles;
@@ -42,6 +43,7 @@ public final class LocalReplica implements Replica {
     final Quotas quotas;
     final FormatLevels levels;
     final MachineVersions versions;
+    final ShardLayouts layouts;
 
     private final Node node;
     private final AppliedIndex applied;
@@ -55,9 +57,9 @@ public final class LocalReplica implements Replica {
     private long replacedAt;
 
     /** The state machine with what it supports. Create it before the applier starts, because that calls the machine. */
-    public record Code(StateMachine machine, SupportedVersions supported) {
-        public static Code of(StateMachine machine) {
-            return new Code(machine, SupportedVersions.of(machine));
+    public record Code(StateMachine machine, SupportedVersions supported, HostedShards shards) {
+        public static Code of(StateMachine machine, HostedShards shards) {
+            return new Code(machine, SupportedVersions.of(machine), shards);
         }
     }
 
@@ -88,6 +90,7 @@ public final class LocalReplica implements Replica {
         this.levels = new FormatLevels(node, others);
         this.versions = new MachineVersions(node, others, levels, code, files);
         this.machines = new PeerMachines(node, others, code.machine());
+        this.layouts = new ShardLayouts(node, others, code.shards());
         this.alarmLog = new AlarmLog(node);
     }
 
@@ -188,7 +191,8 @@ public final class LocalReplica implements Replica {
                 node.committedConfiguration().decisions().skipped(),
                 versions.running(),
                 quotas.ownOnDisk(),
-                Optional.of(machines.own()));
+                Optional.of(machines.own()),
+                layouts.declared());
     }
 
     @Override
@@ -308,6 +312,7 @@ public final class LocalReplica implements Replica {
         suspension.tick();
         digestCheck.compare();
         versions.saveSchemas();
+        layouts.reportCommitted();
         machines.compare();
         alarmLog.update(alarms());
     }

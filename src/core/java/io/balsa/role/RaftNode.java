@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.config.Settings;
 import io.balsa.journal.FolderWatch;
@@ -64,6 +65,12 @@ public final class RaftNode {
      * {@link io.balsa.config.NodeConfig#actorSystemConfig} provides a suitable one.
      */
     public static Behavior<RaftMessage> create(Environment environment) {
+        return create(environment, Hosting.ALONE);
+    }
+
+    /** Creates the behavior of one of several servers in a process. */
+    @InternalApi
+    public static Behavior<RaftMessage> create(Environment environment, Hosting hosting) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             environment.links().requireSystem(environment.settings(), context);
             if (!environment.settings().storage().sync()) {
@@ -72,7 +79,7 @@ public final class RaftNode {
             Storage storage = Storage.open(environment.disk(), options(environment));
             boolean started = false;
             try {
-                Behavior<RaftMessage> follower = start(context, timers, environment, storage);
+                Behavior<RaftMessage> follower = start(context, timers, environment, hosting, storage);
                 started = true;
                 return follower;
             } finally {
@@ -91,6 +98,7 @@ public final class RaftNode {
             ActorContext<RaftMessage> context,
             TimerScheduler<RaftMessage> timers,
             Environment environment,
+            Hosting hosting,
             Storage storage) {
         storage.warning().ifPresent(cut -> logger(context)
                 .warn("{} {}", environment.settings().nodeId(), cut));
@@ -101,10 +109,13 @@ public final class RaftNode {
                 environment.nanos(),
                 environment.wallMillis(),
                 environment.random());
-        return new Server(context, environment, clock, () -> workers(context, environment, storage)).start();
+        return new Server(context, environment, hosting, clock, () -> workers(context, environment, hosting, storage))
+                .start();
     }
 
-    private static StorageOptions options(Environment environment) {
+    /** Returns the options with which a server opens its folder. */
+    @InternalApi
+    public static StorageOptions options(Environment environment) {
         Settings settings = environment.settings();
         return new StorageOptions(
                 settings.clusterId(),
@@ -116,7 +127,8 @@ public final class RaftNode {
                 () -> environment.random().nextLong());
     }
 
-    private static Workers workers(ActorContext<RaftMessage> context, Environment environment, Storage storage) {
+    private static Workers workers(
+            ActorContext<RaftMessage> context, Environment environment, Hosting hosting, Storage storage) {
         Settings settings = environment.settings();
         ActorRef<RaftMessage> self = context.getSelf();
         Stopwatch stopwatch =
@@ -124,7 +136,7 @@ public final class RaftNode {
         ActorRef<Journal.Command> journal = context.spawn(
                 Journal.create(storage.log(), self.narrow(), settings.storage().fullRetry(), stopwatch),
                 "journal",
-                DispatcherSelector.fromConfig("raft.journal-dispatcher"));
+                DispatcherSelector.fromConfig(hosting.dispatchers() + ".journal-dispatcher"));
         context.watch(journal);
         ActorRef<Object> archive = context.spawn(archive(storage, self, settings.snapshots()), "archive");
         context.watch(archive);
@@ -134,7 +146,7 @@ public final class RaftNode {
         ActorRef<ApplierMessage> applier = context.spawn(
                 Applier.create(applierParts(environment, storage, self, archive, queries)),
                 "applier",
-                DispatcherSelector.fromConfig("raft.applier-dispatcher"));
+                DispatcherSelector.fromConfig(hosting.dispatchers() + ".applier-dispatcher"));
         context.watch(applier);
         context.watch(largeMessageReceiver(context));
         return new Workers(
@@ -223,7 +235,8 @@ public final class RaftNode {
      * Receives large messages and forwards them to the server. It has a path of its own, for which Artery opens a
      * separate connection.
      */
-    private static ActorRef<RaftMessage> largeMessageReceiver(ActorContext<RaftMessage> context) {
+    @InternalApi
+    public static ActorRef<RaftMessage> largeMessageReceiver(ActorContext<RaftMessage> context) {
         ActorRef<RaftMessage> self = context.getSelf();
         return context.spawn(
                 Behaviors.receive(RaftMessage.class)

@@ -24,7 +24,9 @@ import io.balsa.role.state.Workers;
 import io.balsa.role.time.Clock;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.StorageException;
+import io.balsa.trace.RaftEvent;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -48,13 +50,17 @@ final class Server {
     private final StallDetector stallDetector;
     private final Urgency urgency;
 
-    Server(ActorContext<RaftMessage> context, Environment environment, Clock clock, Supplier<Workers> spawn) {
-        LocalReplica.Code code = LocalReplica.Code.of(environment.machine());
+    Server(
+            ActorContext<RaftMessage> context,
+            Environment environment,
+            Hosting hosting,
+            Clock clock,
+            Supplier<Workers> spawn) {
+        LocalReplica.Code code = LocalReplica.Code.of(environment.machine(), hosting.shards());
         this.urgency = HostedMachines.of(environment.machine()).urgency();
         this.environment = environment;
         this.view = environment.view();
-        // The event stream never waits for its subscribers.
-        EventStream events = Adapter.toClassic(context.getSystem()).eventStream();
+        Consumer<RaftEvent> events = publisher(context, hosting);
         this.node = new Node(
                 context,
                 environment.settings(),
@@ -62,20 +68,23 @@ final class Server {
                 spawn.get(),
                 environment.links(),
                 recorded -> new Recorder(
-                        environment.trace(),
-                        events::publish,
-                        view.measures(),
-                        new NodeInspection(recorded, view::role)));
+                        environment.trace(), events, view.measures(), new NodeInspection(recorded, view::role)));
         ReplicaFiles files = new ReplicaFiles(environment.disk());
         Replica replica = new LocalReplica(node, code, view.applied(), files, this::greet, view::credentialAlarms);
         this.joining = new Joining(node, files);
-        this.founding = new Founding(node, joining);
+        this.founding = new Founding(node, joining, hosting.isShard());
         this.greetings = new Greetings(node, joining);
         this.admission = new PeerAdmission(node, greetings, founding, joining);
         this.clients = new ClientAdmission(node);
         this.stallDetector = new StallDetector(
                 clock.timing().heartbeat(), () -> clock.electionTimeout().max());
         node.start(replica, joining.hasJoined());
+    }
+
+    /** The event stream never waits for its subscribers. */
+    private static Consumer<RaftEvent> publisher(ActorContext<?> context, Hosting hosting) {
+        EventStream events = Adapter.toClassic(context.getSystem()).eventStream();
+        return hosting.isShard() ? event -> {} : events::publish;
     }
 
     /** Begins to take part in the cluster, as a follower (§5.2). */

@@ -85,7 +85,8 @@ public record EntryLine(
                 + (decisions.generation() > 0 ? ", generation " + decisions.generation() : "")
                 + (decisions.restored() ? ", restored" : "")
                 + (skipped.isEmpty() ? "" : ", skips " + skipped)
-                + (decisions.versions().isEmpty() ? "" : ", versions " + decisions.versions());
+                + (decisions.versions().isEmpty() ? "" : ", versions " + decisions.versions())
+                + (decisions.layouts().isEmpty() ? "" : ", shards " + decisions.layouts());
     }
 
     private static String words(DiskQuota quota) {

@@ -33,6 +33,7 @@ final class GrowingMessagesTest {
             "Hello.replica",
             "Hello.replica.digests.leftOut",
             "Hello.replica.machines",
+            "Hello.replica.shards",
             "Hello.standing",
             "Hello.stamp",
             "AdminReply$MembersChanged.reason",

@@ -8,6 +8,7 @@ import io.balsa.model.HistoryTag;
 import io.balsa.model.Lineage;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
@@ -23,6 +24,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** One message of each kind that crosses the wire, with references to actors of one system. */
 final class SampleMessages {
+    private static final Hello.DeclaredShards SHARDS =
+            new Hello.DeclaredShards(List.of(new ShardSet("accounts", 12, 3)), "east", List.of("accounts"));
     private static final byte[] BYTES = {0, 1, -1, 127, -128};
     private static final byte[][] TWO = {BYTES, {}};
     private static final HistoryTag.Claim CLAIM = new HistoryTag.Claim(
@@ -141,8 +144,9 @@ final class SampleMessages {
                 List.of(),
                 List.of(),
                 DiskQuota.NONE,
-                Optional.of(List.of("queue")));
-        Hello.Standing standing = new Hello.Standing(false, true, List.of("n1"));
+                Optional.of(List.of("queue")),
+                Optional.of(SHARDS));
+
         return List.of(
                 new Hello(
                         SENDER,
@@ -153,7 +157,7 @@ final class SampleMessages {
                         0,
                         Optional.empty(),
                         Optional.of(replica),
-                        Optional.of(standing),
+                        Optional.of(new Hello.Standing(false, true, List.of("n1"))),
                         Optional.of(new Hello.Stamp(-5, 900, 300, 600, 20, 170))),
                 new AdminRequest.Verify(TARGET, 1, probe()),
                 new AdminRequest.Skip(TARGET, 1, probe(), 9),

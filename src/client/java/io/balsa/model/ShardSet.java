@@ -1,0 +1,57 @@
+package io.balsa.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.InternalApi;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+
+/**
+ * A fixed number of Raft groups that run the same state machine. Each key belongs to one of them.
+ *
+ * @param name the groups are called {@code NAME-0}, {@code NAME-1}, and so on
+ * @param count the number of shards; it never changes, because it decides which shard has a key
+ * @param replicas how many nodes have each shard
+ */
+@InternalApi
+public record ShardSet(String name, int count, int replicas) {
+    /** The most shards of all sets of a cluster together. */
+    public static final int MAX_SHARDS = 100;
+
+    /** @throws IllegalArgumentException when a value is out of its range */
+    public ShardSet {
+        if (!name.matches("[a-z][a-z0-9-]{0,31}")) {
+            throw new IllegalArgumentException("a set of shards cannot be called \"" + name
+                    + "\": use up to 32 lower case letters, digits and hyphens, and begin with a letter");
+        }
+        if (count < 1 || count > MAX_SHARDS) {
+            throw new IllegalArgumentException(name + " cannot have " + count + " shards: choose 1 to " + MAX_SHARDS);
+        }
+        if (replicas != 3 && replicas != 5) {
+            throw new IllegalArgumentException(name + " cannot have " + replicas + " replicas: choose 3 or 5");
+        }
+    }
+
+    /** Returns the number of the shard that has a key. Stored data depends on this function, so it never changes. */
+    public int shardOf(String key) {
+        CRC32C hash = new CRC32C();
+        hash.update(key.getBytes(UTF_8));
+        return (int) (hash.getValue() % count);
+    }
+
+    /** Returns the name of a shard's Raft group. */
+    public String group(int shard) {
+        return name + "-" + shard;
+    }
+
+    /** Returns the names of all groups, in the order of the shards. */
+    public List<String> groups() {
+        return IntStream.range(0, count).mapToObj(this::group).toList();
+    }
+
+    @Override
+    public String toString() {
+        return name + " { count = " + count + ", replicas = " + replicas + " }";
+    }
+}
