@@ -23,6 +23,9 @@ import io.balsa.platform.host.NetworkSettings;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
+import io.balsa.shard.GroupServers;
+import io.balsa.shard.NodeShards;
+import io.balsa.shard.ShardHost;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.trace.RaftEvent;
@@ -99,6 +102,13 @@ public final class Raft implements BalsaClient, AutoCloseable {
      */
     @InternalApi
     public static Raft start(NodeConfig node, StateMachine machine, Optional<Consumer<RaftEvent>> listener) {
+        return start(node, machine, listener, NodeShards.NONE);
+    }
+
+    /** Starts a node that also runs shards. The package {@code io.balsa.shard} says why programs must not call this. */
+    @InternalApi
+    public static Raft start(
+            NodeConfig node, StateMachine machine, Optional<Consumer<RaftEvent>> listener, NodeShards shards) {
         node.requireKeys();
         new ConfiguredMachines(node.actorSystemConfig())
                 .keysIgnoredBy(machine, KeyValueMachine.class.getName())
@@ -108,12 +118,15 @@ public final class Raft implements BalsaClient, AutoCloseable {
         Config network = NetworkSettings.ofNode(node, http.isPresent(), ListeningAddress.TIMEOUT);
         Environment environment = Environment.production(node.settings(), CoordinationMachines.beside(machine));
         RequestQueue requestQueue = new RequestQueue(node.client(), System::nanoTime);
+        Optional<GroupServers> groups =
+                shards.sets().isEmpty() ? Optional.empty() : Optional.of(GroupServers.production(environment, shards));
         Guardian.Setup setup = new Guardian.Setup(
                 node,
-                RaftNode.create(environment),
+                groups.map(ShardHost::create).orElseGet(() -> RaftNode.create(environment)),
                 environment.view(),
                 http.map(provider -> provider.prepare(node, environment)));
-        EmbeddedNode started = new EmbeddedNode(setup, requestQueue, network, listener);
+        Config system = groups.map(all -> all.withDispatchers(network)).orElse(network);
+        EmbeddedNode started = new EmbeddedNode(setup, requestQueue, system, listener);
         Raft raft = new Raft(started, environment.view(), connect(started.whenRecovered(), requestQueue));
         if (node.actorSystemConfig().getBoolean(BY_HOOK)) {
             raft.hook.register();

@@ -36,6 +36,10 @@ public class ActorTransport implements Transport {
         return (ActorTransport) connection.runtime().transport();
     }
 
+    ActorRef<RaftClient.Command> actor() {
+        return client;
+    }
+
     /** Passes on the request of another client. The caller limits the memory of such requests. */
     public void relay(RelayedRequest request) {
         client.tell(new RaftClient.Relay(request));

@@ -41,8 +41,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -60,6 +62,8 @@ final class ClientActor {
     private final AdminRequests adminRequests;
     private final ClientSubscriptions subscriptions;
     private final SendSignal sendSignal;
+    private final Supplier<ActorRef<Command>> spawnShardClients;
+    private Optional<ActorRef<Command>> shardClients = Optional.empty();
     private Optional<Leave> pendingClose = Optional.empty();
     private boolean ticking;
 
@@ -77,6 +81,7 @@ final class ClientActor {
                 new AdminRequests.Inbound(context.messageAdapter(AdminReply.class, AdminReplied::new), bulk.narrow());
         this.adminRequests = new AdminRequests(setup, endpoints, inbound);
         this.subscriptions = new ClientSubscriptions(context, timers, endpoints, client, adminRequests);
+        this.spawnShardClients = () -> spawnShardClients(context, setup);
         this.dispatcher = new RequestDispatcher(
                 endpoints, new InFlightRequests(setup.numbers()), setup.settings(), requestQueue::release);
     }
@@ -88,7 +93,7 @@ final class ClientActor {
     }
 
     Receive<Command> receive() {
-        return ReceiveBuilder.<Command>create()
+        ReceiveBuilder<Command> requests = ReceiveBuilder.<Command>create()
                 .onMessageEquals(Signal.SEND, this::onSend)
                 .onMessage(Replied.class, this::onReplied)
                 .onMessageEquals(Signal.TICK, this::onTick)
@@ -102,8 +107,13 @@ final class ClientActor {
                 .onMessage(Await.class, this::onAwait)
                 .onMessage(CloseSession.class, this::onCloseSession)
                 .onMessage(Leave.class, this::onLeave)
-                .onMessage(ReleaseSession.class, request -> closeSessionWhenIdle(request.answer()))
-                .onMessage(AskStatus.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
+                .onMessage(ReleaseSession.class, request -> closeSessionWhenIdle(request.answer()));
+        return otherRules(requests).build();
+    }
+
+    /** Adds the rules for all that is neither a command, a query nor a session. */
+    private ReceiveBuilder<Command> otherRules(ReceiveBuilder<Command> table) {
+        return table.onMessage(AskStatus.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
                 .onMessage(AskLog.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
                 .onMessage(AskTransfer.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
                 .onMessage(Ask.class, this::onAsk)
@@ -114,8 +124,9 @@ final class ClientActor {
                 .onMessage(ListServers.class, this::onListServers)
                 .onMessage(LearnMembers.class, this::onLearnMembers)
                 .onMessage(OfSubscription.class, this::onSubscriptionEvent)
-                .onSignal(PostStop.class, this::onStop)
-                .build();
+                .onMessage(RaftClient.OpenShards.class, this::toShardClients)
+                .onMessage(RaftClient.CloseShards.class, this::toShardClients)
+                .onSignal(PostStop.class, this::onStop);
     }
 
     /**
@@ -258,6 +269,21 @@ final class ClientActor {
     private Behavior<Command> onLearnMembers(LearnMembers request) {
         adminRequests.learnMembers();
         return Behaviors.same();
+    }
+
+    private Behavior<Command> toShardClients(Command request) {
+        shardClients = Optional.of(shardClients.orElseGet(spawnShardClients));
+        shardClients.get().tell(request);
+        return Behaviors.same();
+    }
+
+    private ActorRef<Command> spawnShardClients(ActorContext<Command> context, Setup setup) {
+        ActorRef<Command> child = context.spawn(
+                ShardClients.create(setup, adminRequests.target().cluster()),
+                ShardClients.NAME,
+                DispatcherSelector.sameAsParent());
+        context.watch(child);
+        return child;
     }
 
     private Behavior<Command> onSubscriptionEvent(OfSubscription message) {

@@ -13,6 +13,7 @@ import io.balsa.config.ClientSettings;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.ShardAddresses;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
@@ -157,6 +158,12 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     /** From now on the client also uses the members that servers name. */
     record LearnMembers() implements Command {}
+
+    /** Starts a client for each shard of a set, below this one. */
+    record OpenShards(ShardAddresses shards, Consumer<? super Outcome<List<ShardClients.Child>>> answer)
+            implements Command {}
+
+    record CloseShards(List<ShardClients.Child> clients) implements Command {}
 
     enum Signal implements Command {
         SEND,

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -16,7 +17,8 @@ import java.util.zip.CRC32C;
  *
  * @param name in the data folder, and in messages
  */
-record CheckedFile(String name, int magic) {
+@InternalApi
+public record CheckedFile(String name, int magic) {
     static final int HEADER = 12;
     private static final int CHECKED_FROM = 8;
 
@@ -26,7 +28,7 @@ record CheckedFile(String name, int magic) {
      * @throws CorruptionException when the file is damaged
      * @throws FolderRefusedException when a newer version wrote it
      */
-    ByteBuffer read(Disk disk) throws IOException {
+    public ByteBuffer read(Disk disk) throws IOException {
         ByteBuffer in = disk.content(name);
         if (in.remaining() < HEADER || in.getInt() != magic) {
             throw new CorruptionException(name, 0, "this is not a " + name);
@@ -43,7 +45,7 @@ record CheckedFile(String name, int magic) {
     }
 
     /** Replaces the file atomically, and syncs it. */
-    void write(Disk disk, ByteBuffer content) throws IOException {
+    public void write(Disk disk, ByteBuffer content) throws IOException {
         ByteBuffer out = ByteBuffer.allocate(HEADER + content.remaining());
         out.putInt(magic)
                 .putInt(0)

@@ -1,6 +1,8 @@
 package io.balsa.threads;
 
 import io.balsa.InternalApi;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
@@ -11,6 +13,9 @@ import org.slf4j.helpers.NOPLogger;
  */
 @InternalApi
 public final class ActorLog {
+    /** Begins the name of the parent of a shard's actors. The rest of that name begins each line that they log. */
+    public static final String SHARD = "shard:";
+
     private ActorLog() {}
 
     /**
@@ -21,7 +26,16 @@ public final class ActorLog {
      */
     public static Logger unlessOff(Logger own, ActorContext<?> context) {
         String level = context.getSystem().settings().config().getString("pekko.loglevel");
-        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : QueuedLogger.of(own);
+        return level.equalsIgnoreCase("off") ? NOPLogger.NOP_LOGGER : QueuedLogger.of(own, prefix(context));
+    }
+
+    private static String prefix(ActorContext<?> context) {
+        for (ActorPath path = context.getSelf().path(); !(path instanceof RootActorPath); path = path.parent()) {
+            if (path.name().startsWith(SHARD)) {
+                return path.name().substring(SHARD.length()) + ": ";
+            }
+        }
+        return "";
     }
 
     /** Returns a logger that never waits, for lines that appear whatever {@code pekko.loglevel} says. */

@@ -25,8 +25,13 @@ public final class QueuedLogger {
     }
 
     static Logger of(Logger backend) {
+        return of(backend, "");
+    }
+
+    /** @param prefix begins each line */
+    static Logger of(Logger backend, String prefix) {
         try {
-            return new Front(backend);
+            return new Front(backend, prefix);
         } catch (NoClassDefFoundError beforeSlf4j2) {
             return backend; // an old Pekko brings it, and the program must get as far as the message about that
         }
@@ -64,8 +69,10 @@ public final class QueuedLogger {
 
     private static final class Front extends LegacyAbstractLogger {
         private final transient Logger backend;
+        private final String prefix;
 
-        Front(Logger backend) {
+        Front(Logger backend, String prefix) {
+            this.prefix = prefix;
             this.backend = backend;
             this.name = backend.getName();
         }
@@ -73,7 +80,7 @@ public final class QueuedLogger {
         @Override
         protected void handleNormalizedLoggingCall(
                 Level level, Marker marker, String format, Object[] arguments, Throwable cause) {
-            add(backend, level, marker, format, arguments, cause);
+            add(backend, level, marker, prefix + format, arguments, cause);
         }
 
         @Override

@@ -101,6 +101,9 @@ final class ArchitectureTest {
                     "warmup",
                     List.of("client", "config", "kv", "protocol", "role", "storage", "store", "trace", "platform")),
             Map.entry("node", List.of("config", "machine", "protocol", "role", "tls", "trace", "warmup")),
+            Map.entry(
+                    "shard",
+                    List.of("config", "machine", "platform.host", "protocol", "role", "storage", "store", "trace")),
             Map.entry("typed", List.of("client", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "typed")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol", "typed")),

@@ -27,7 +27,7 @@ public final class ProcessDisk implements Disk {
     private boolean slow;
     private Sync pendingSync = () -> {};
 
-    ProcessDisk(SimDisk disk, SimEnvironment environment, SimProcess process) {
+    public ProcessDisk(SimDisk disk, SimEnvironment environment, SimProcess process) {
         this.disk = disk;
         this.runtime = environment.runtime();
         this.process = process;

@@ -1,0 +1,140 @@
+package io.balsa.shard;
+
+import io.balsa.InternalApi;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Rpc;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.role.RaftNode;
+import io.balsa.threads.ActorLog;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+
+/**
+ * The actor {@code /user/raft} of a node with shards. It starts the server of each group, and passes each message to
+ * the server that it is meant for. It never uses a disk, because all groups would wait for that.
+ */
+@InternalApi
+public final class ShardHost extends AbstractBehavior<Object> {
+    /** A server that finds no successor never answers a request to resign. */
+    private static final Duration LONGEST_RESIGNATION = Duration.ofMinutes(1);
+
+    private final GroupServers servers;
+    private final ActorRef<RaftMessage> main;
+    private final Set<String> declared;
+    private final Map<String, ActorRef<RaftMessage>> running = new LinkedHashMap<>();
+
+    private ShardHost(ActorContext<Object> context, GroupServers servers) {
+        super(context);
+        this.servers = servers;
+        this.declared = Set.copyOf(servers.shards().groups());
+        this.main = context.spawn(
+                servers.main(context.getSelf()::tell),
+                "main",
+                servers.dispatcherOf(servers.node().settings().group()));
+        context.watch(main);
+    }
+
+    /** Returns the behavior to spawn in place of {@link RaftNode#create}. It fails when a server fails for good. */
+    public static Behavior<RaftMessage> create(GroupServers servers) {
+        return Behaviors.setup(context -> {
+            servers.node().links().requireSystem(servers.node().settings(), context);
+            context.watch(RaftNode.largeMessageReceiver(context));
+            return Behaviors.<Object>setup(own -> new ShardHost(own, servers)).narrow();
+        });
+    }
+
+    @Override
+    public Receive<Object> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Rpc.class, rpc -> route(rpc.sender().group(), rpc))
+                .onMessage(
+                        ClientRequest.class, request -> route(request.target().group(), request))
+                .onMessage(Hello.class, hello -> route(hello.sender().group(), hello))
+                .onMessage(AdminRequest.class, request -> route(request.target().group(), request))
+                .onMessage(Local.Resign.class, this::onResign)
+                .onMessage(Assignment.class, this::onAssigned)
+                .onMessage(ShardSupervisor.Started.class, this::onStarted)
+                .onMessage(ShardSupervisor.Paused.class, this::onPaused)
+                .onMessage(ShardSupervisor.Failed.class, failed -> fail(failed.cause()))
+                .onSignal(ChildFailed.class, failed -> fail(failed.getCause()))
+                .build();
+    }
+
+    /**
+     * The main group gets all that is for no shard, and refuses what is foreign. A shard that does not run here is
+     * silent, as a node that is down, except that clients are told to ask elsewhere.
+     */
+    private Behavior<Object> route(String group, RaftMessage message) {
+        ActorRef<RaftMessage> shard = running.get(group);
+        if (shard != null) {
+            shard.tell(message);
+        } else if (!declared.contains(group)) {
+            main.tell(message);
+        } else if (message instanceof ClientRequest request) {
+            ClientReply.Reason reason = request instanceof ClientRequest.Subscribe
+                    ? ClientReply.Reason.BUSY
+                    : ClientReply.Reason.NOT_LEADER;
+            request.client().answer(new ClientReply.Rejected(request.request(), reason, Optional.empty()));
+        }
+        return this;
+    }
+
+    private Behavior<Object> onAssigned(Assignment shard) {
+        String name = ActorLog.SHARD + shard.group();
+        if (getContext().getChild(name).isEmpty()) {
+            getContext()
+                    .spawn(
+                            ShardSupervisor.create(
+                                    servers, shard, getContext().getSelf().narrow()),
+                            name);
+        }
+        return this;
+    }
+
+    private Behavior<Object> onStarted(ShardSupervisor.Started started) {
+        running.put(started.group(), started.server());
+        return this;
+    }
+
+    private Behavior<Object> onPaused(ShardSupervisor.Paused paused) {
+        running.remove(paused.group());
+        return this;
+    }
+
+    /** Asks all servers to hand over at the same time, and answers when none of them leads. */
+    private Behavior<Object> onResign(Local.Resign request) {
+        Scheduler scheduler = getContext().getSystem().scheduler();
+        CompletableFuture<?>[] answers = Stream.concat(Stream.of(main), running.values().stream())
+                .map(server -> AskPattern.<RaftMessage, Local.Resigned>ask(
+                        server, Local.Resign::new, LONGEST_RESIGNATION, scheduler))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new);
+        Future<?> unused =
+                CompletableFuture.allOf(answers).thenRun(() -> request.replyTo().tell(new Local.Resigned()));
+        return this;
+    }
+
+    private static Behavior<Object> fail(Throwable cause) {
+        throw cause instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(cause);
+    }
+}

@@ -1,0 +1,176 @@
+package io.balsa.sim.shards;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.Settings;
+import io.balsa.model.NodeId;
+import io.balsa.model.ShardLayout;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.sim.runtime.Violation;
+import io.balsa.sim.server.BasicChecks;
+import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.server.SimSettings;
+import io.balsa.sim.server.Tuning;
+import io.balsa.storage.ReplicaFiles;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** Simulated nodes with one set of shards, and a client that reaches all of them whatever the network does. */
+public final class ShardedCluster {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration ROUND = Duration.ofMillis(100);
+
+    private final SimEnvironment environment;
+    private final ShardSet set;
+    private final BasicChecks checks = new BasicChecks();
+    private final ShardHistories histories = new ShardHistories(checks);
+    private final NavigableMap<NodeId, ShardedNode> nodes = new TreeMap<>();
+
+    /** The position of each is its command, and the number of its request. */
+    private final List<Sent> sent = new ArrayList<>();
+
+    /** For each group, the node that has acknowledged a command since the last call of {@link #servedWithin}. */
+    private final Map<String, NodeId> served = new TreeMap<>();
+
+    private int firstToCount;
+    private ActorRef<ClientReply> client;
+
+    private record Sent(String group, NodeId node) {}
+
+    /** Creates the nodes {@code n1} and up, which do not run yet. */
+    public ShardedCluster(long seed, int size, ShardSet set) {
+        this.environment = new SimEnvironment(seed);
+        this.set = set;
+        List<NodeId> ids =
+                IntStream.rangeClosed(1, size).mapToObj(n -> NodeId.of("n" + n)).toList();
+        for (NodeId id : ids) {
+            Settings settings = SimSettings.usual(Tuning.ORDINARY).of(id, SimEnvironment.configuration(ids));
+            nodes.put(id, new ShardedNode(environment, settings, histories, nodes::get).declare("", set));
+        }
+        environment
+                .system()
+                .<ClientReply>boot("client", process -> Behaviors.receiveMessage(this::onReply), ref -> client = ref);
+        environment.runtime().drain();
+        environment.runtime().silenceDeadProcesses();
+        environment.runtime().afterEvery(checks::check);
+    }
+
+    public SimEnvironment environment() {
+        return environment;
+    }
+
+    public List<ShardedNode> nodes() {
+        return List.copyOf(nodes.values());
+    }
+
+    public ShardedNode node(NodeId id) {
+        return nodes.get(id);
+    }
+
+    public void bootAll() {
+        nodes.values().forEach(ShardedNode::boot);
+    }
+
+    /** Starts all nodes, and returns the layout when all shards serve. */
+    public ShardLayout found() {
+        bootAll();
+        awaitServed(set.groups());
+        return nodes().stream()
+                .flatMap(node -> node.layouts().stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Sends commands to every shard of the set at every node, for a time. */
+    public void load(Duration span) {
+        for (long round = span.dividedBy(ROUND); round > 0; round--) {
+            sendRound(set.groups());
+        }
+    }
+
+    /** Requires that each group acknowledges a new command, and returns its leader. */
+    public Map<String, NodeId> awaitServed(List<String> groups) {
+        Map<String, NodeId> leaders = servedWithin(LIMIT, groups);
+        assertThat(nodes()).allSatisfy(node -> assertThat(node.failure()).isEmpty());
+        assertThat(leaders).containsOnlyKeys(groups);
+        return leaders;
+    }
+
+    /** Returns the groups that acknowledge a new command in time, each with its leader. */
+    public Map<String, NodeId> servedWithin(Duration limit, List<String> groups) {
+        served.clear();
+        firstToCount = sent.size();
+        for (long round = limit.dividedBy(ROUND); round > 0 && served.size() < groups.size(); round--) {
+            sendRound(groups);
+        }
+        return Map.copyOf(served);
+    }
+
+    /** Sends a command that the state machine fails on. */
+    public void poison(String group) {
+        nodes.values().forEach(node -> submit(group, node, ShardHistories.POISON));
+    }
+
+    /** Gives a voter of a group its vote back after it has lost its folder, as {@code member replace} does. */
+    public void replace(String group, NodeId voter) {
+        AdminRequest request = new AdminRequest.ChangeMembers(
+                new Target(SimEnvironment.CLUSTER, group),
+                sent.size(),
+                environment.system().actors().ignoreRef(),
+                AdminRequest.Members.renewing(voter.name()));
+        nodes.values().forEach(node -> node.receive(request));
+    }
+
+    /** Skips the command that a shard's machine has failed on, as {@code log skip} does. */
+    public void skipPoison(String group) {
+        long index = nodes().stream()
+                .mapToLong(node -> new ReplicaFiles(node.folder(group)).poisonIndex())
+                .max()
+                .orElseThrow();
+        AdminRequest request = new AdminRequest.Skip(
+                new Target(SimEnvironment.CLUSTER, group),
+                sent.size(),
+                environment.system().actors().ignoreRef(),
+                index);
+        nodes.values().forEach(node -> node.receive(request));
+    }
+
+    private void sendRound(List<String> groups) {
+        groups.forEach(group -> nodes.values().forEach(node -> submit(group, node, sent.size())));
+        environment.runtime().runFor(ROUND);
+    }
+
+    private void submit(String group, ShardedNode node, long command) {
+        byte[][] commands = {ByteBuffer.allocate(Long.BYTES).putLong(command).array()};
+        node.receive(new ClientRequest.Submit(
+                new Target(SimEnvironment.CLUSTER, group), sent.size(), new Client(client, client), 0, 0, 0, commands));
+        sent.add(new Sent(group, node.id()));
+    }
+
+    private Behavior<ClientReply> onReply(ClientReply reply) {
+        if (reply instanceof ClientReply.Submitted) {
+            Sent command = sent.get((int) reply.request());
+            if (!histories.of(command.group()).contains(reply.request())) {
+                checks.report(new Violation("An acknowledged command is in its own shard", command.toString()));
+            }
+            if (reply.request() >= firstToCount) {
+                served.put(command.group(), command.node());
+            }
+        }
+        return Behaviors.same();
+    }
+}

@@ -1,0 +1,2 @@
+/** Simulated nodes that run shards beside the main group, and the checks that each shard has one history. */
+package io.balsa.sim.shards;
