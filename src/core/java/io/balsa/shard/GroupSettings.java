@@ -17,11 +17,6 @@ final class GroupSettings {
     private static final long SMALLEST_ENGINE = 16 * MIB;
     private static final double SHARE_OF_MAIN = 0.25;
 
-    /** A snapshot and a new segment have fixed costs, which with less log between them outweigh the room saved. */
-    private static final long SMALLEST_LOG = 16 * MIB;
-
-    private static final long SMALLEST_SEGMENT = 4 * MIB;
-
     private final Settings node;
     private final double share;
 
@@ -85,8 +80,8 @@ final class GroupSettings {
     private Settings.Storage part(Settings.Storage all) {
         return new Settings.Storage(
                 all.sync(),
-                (int) part(all.segmentBytes(), SMALLEST_SEGMENT),
-                part(all.reuseBytes(), SMALLEST_LOG),
+                (int) part(all.segmentBytes(), MIB),
+                part(all.reuseBytes(), MIB),
                 part(all.tailBytes(), MIB),
                 buffer(all.maxUnsyncedBytes()),
                 all.fullRetry());
@@ -113,9 +108,9 @@ final class GroupSettings {
 
     private Settings.Snapshots part(Settings.Snapshots all) {
         return new Settings.Snapshots(
-                part(all.minLogBytes(), SMALLEST_LOG),
+                part(all.minLogBytes(), MIB),
                 all.expansionFactor(),
-                part(all.maxLogBytes(), SMALLEST_LOG),
+                part(all.maxLogBytes(), MIB),
                 all.maxLogEntries(),
                 part(all.retainBytes(), MIB),
                 all.retainEntries(),
