@@ -27,6 +27,7 @@ import picocli.CommandLine.Command;
             Recovery.class,
             Starts.class,
             LargeStates.class,
+            ShardGrowth.class,
             Idle.class
         },
         footer = {

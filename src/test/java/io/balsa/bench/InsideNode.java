@@ -4,6 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.cli.local.NodeCommandLine;
+import io.balsa.config.NodeConfig;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.model.ShardSet;
+import io.balsa.shard.NodeShards;
 import io.balsa.sim.cost.NoState;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,6 +19,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +31,9 @@ import java.util.stream.Stream;
 final class InsideNode {
     /** The system property that adds the {@link Banks}. */
     static final String WITH_BANKS = "bench.banks";
+
+    /** The system property with a number of shards, which may be 0. With it, all groups are key-value stores. */
+    static final String SHARDS = "bench.shards";
 
     private final Raft raft;
 
@@ -50,13 +59,23 @@ final class InsideNode {
 
     public static void main(String... args) throws IOException {
         Config config = ConfigFactory.parseFile(Path.of(args[0]).toFile());
-        try (Raft raft =
-                Raft.start(config, Boolean.getBoolean(WITH_BANKS) ? Banks.beside(new NoState()) : new NoState())) {
+        try (Raft raft = start(config)) {
             InsideNode node = new InsideNode(raft);
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             orders.lines().forEach(node::carryOut);
         }
         System.exit(0);
+    }
+
+    private static Raft start(Config config) {
+        int count = Integer.getInteger(SHARDS, -1);
+        if (count < 0) {
+            return Raft.start(config, Boolean.getBoolean(WITH_BANKS) ? Banks.beside(new NoState()) : new NoState());
+        }
+        NodeShards shards = count == 0
+                ? NodeShards.NONE
+                : new NodeShards(Map.of(new ShardSet(ShardedLoad.SET, count, 3), group -> new KeyValueMachine()), "");
+        return Raft.start(NodeConfig.of(config), new KeyValueMachine(), Optional.empty(), shards);
     }
 
     private void carryOut(String line) {

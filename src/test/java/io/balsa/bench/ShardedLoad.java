@@ -1,0 +1,122 @@
+package io.balsa.bench;
+
+import io.balsa.cli.bench.ClosedLoop;
+import io.balsa.cli.bench.LoadResult;
+import io.balsa.cli.local.LocalCluster;
+import io.balsa.cli.local.LocalFailure;
+import io.balsa.cli.local.NodeCommandLine;
+import io.balsa.cli.local.NodeProcess;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClusterStatus;
+import io.balsa.client.Shards;
+import io.balsa.it.fixture.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** One cluster of {@link ShardGrowth}, with an actor client in this process that writes to all its groups alike. */
+final class ShardedLoad {
+    static final String SET = "bench";
+
+    private static final int VALUE_BYTES = 256;
+
+    private final LocalCluster cluster;
+    private final List<BalsaClient> groups;
+    private final String name;
+
+    /** @param shards 0 for nodes that have only the main group */
+    ShardedLoad(int nodes, int shards) throws IOException, LocalFailure {
+        this.name = (shards == 0 ? "one group" : shards + " shards") + " on " + nodes + " nodes";
+        ProgressDisplay.phase("%s: starting", name);
+        Path folder = Files.createTempDirectory(Path.of(System.getProperty("bench.folder")), "cluster");
+        NodeCommandLine command = InsideNode.launch(
+                Path.of(System.getProperty("bench.home")), "-Xms512m -Xmx512m -D" + InsideNode.SHARDS + "=" + shards);
+        this.cluster = LocalCluster.start(command, folder, nodes, List.of());
+        // Nine cold JVMs on two cores need longer than LocalCluster waits for a leader.
+        Waiting.served(() -> cluster.connection().submit(ClientSource.put(0, 1)));
+        this.groups = shards == 0
+                ? List.of(cluster.connection())
+                : Waiting.served(() -> Shards.open(cluster.connection(), SET)).all();
+    }
+
+    String name() {
+        return name;
+    }
+
+    Collection<NodeProcess> nodes() {
+        return cluster.nodes();
+    }
+
+    /** Stops or continues all nodes, by the name of the signal. */
+    void signal(String signal) throws IOException, LocalFailure {
+        List<String> command = new ArrayList<>(List.of("kill", "-" + signal));
+        nodes().forEach(node -> command.add(Long.toString(node.process().pid())));
+        if (Waiting.join(new ProcessBuilder(command).start().onExit()).exitValue() != 0) {
+            throw new LocalFailure(name + ": a node has ended");
+        }
+    }
+
+    /** Whether all groups have a leader, and no node leads more than its share. */
+    boolean hasEvenLeaders() {
+        List<String> leaders =
+                statuses().flatMap(status -> status.leader().stream()).toList();
+        int share = (groups.size() + nodes().size() - 1) / nodes().size();
+        return leaders.size() == groups.size()
+                && leaders.stream().allMatch(node -> Collections.frequency(leaders, node) <= share);
+    }
+
+    private Stream<ClusterStatus> statuses() {
+        return groups.stream().map(group -> group.admin().status()).toList().stream()
+                .map(Waiting::join);
+    }
+
+    /** Keeps commands in flight, each for a key of its own. */
+    LoadResult run(int inFlight, int seconds) {
+        ClosedLoop loops = ClosedLoop.lasting(Duration.ofSeconds(seconds));
+        for (int i = 0; i < inFlight; i++) {
+            BalsaClient group = groups.get(i % groups.size());
+            byte[] put = ClientSource.put(i, VALUE_BYTES);
+            loops.start(() -> group.submit(put));
+        }
+        return loops.finish();
+    }
+
+    CsvRow measure(int inFlight, int seconds) {
+        long terms = statuses().mapToLong(ClusterStatus::term).sum();
+        ProcessUsage before = ProcessUsage.ofAll(cluster);
+        double nodesBefore = nodeMicros();
+        LoadResult result = run(inFlight, seconds);
+        double millicores = (nodeMicros() - nodesBefore) * 1e6 / result.nanos() / nodes().size();
+        double micros = ProcessUsage.ofAll(cluster).since(before).cpuMicros();
+        long elections = statuses().mapToLong(ClusterStatus::term).sum() - terms;
+        return new CsvRow("shards")
+                .put("nodes", nodes().size())
+                .put("k", inFlight)
+                .put("size", VALUE_BYTES)
+                .put(result)
+                .put("ops_per_s", result.opsPerSecond(), 0)
+                .put("cpu_us_per_op", micros / result.times().getTotalCount(), 1)
+                .put("note", name + "; " + Math.round(millicores) + " millicores each; " + elections + " elections");
+    }
+
+    /** Returns the mean millicores of a node while it gets no request. */
+    long idle(int seconds) throws InterruptedException {
+        double before = nodeMicros();
+        TimeUnit.SECONDS.sleep(seconds);
+        return Math.round((nodeMicros() - before) / 1e3 / seconds / nodes().size());
+    }
+
+    private double nodeMicros() {
+        return nodes().stream()
+                .map(ProcessUsage::of)
+                .mapToDouble(ProcessUsage::cpuMicros)
+                .sum();
+    }
+}
