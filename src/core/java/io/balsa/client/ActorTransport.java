@@ -36,8 +36,8 @@ public class ActorTransport implements Transport {
         return (ActorTransport) connection.runtime().transport();
     }
 
-    ActorRef<RaftClient.Command> actor() {
-        return client;
+    void tell(RaftClient.Command command) {
+        client.tell(command);
     }
 
     /** Passes on the request of another client. The caller limits the memory of such requests. */

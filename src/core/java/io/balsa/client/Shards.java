@@ -72,7 +72,7 @@ public final class Shards implements AutoCloseable {
     private static CompletionStage<Shards> connect(Connection parent, ShardAddresses shards) {
         return parent.runtime()
                 .<List<ShardClients.Child>>sendDirect(
-                        answer -> ActorTransport.of(parent).actor().tell(new RaftClient.OpenShards(shards, answer)))
+                        answer -> ActorTransport.of(parent).tell(new RaftClient.OpenShards(shards, answer)))
                 .thenApply(children -> new Shards(parent, shards.set(), children));
     }
 
@@ -99,13 +99,12 @@ public final class Shards implements AutoCloseable {
     }
 
     private static CompletionStage<Long> leave(Connection shard) {
-        return shard.runtime()
-                .sendDirect(answer -> ActorTransport.of(shard).actor().tell(new RaftClient.Leave(answer)));
+        return shard.runtime().sendDirect(answer -> ActorTransport.of(shard).tell(new RaftClient.Leave(answer)));
     }
 
     private void end(String reason) {
         parent.runtime().lifetime().removeListener(onParentClosed);
         connections.forEach(shard -> shard.runtime().abort(reason));
-        ActorTransport.of(parent).actor().tell(new RaftClient.CloseShards(children));
+        ActorTransport.of(parent).tell(new RaftClient.CloseShards(children));
     }
 }
