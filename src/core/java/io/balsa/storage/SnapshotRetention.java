@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * {@link SnapshotStore} guards it.
  *
  * <p>An older snapshot with {@link StoreFile}s shares most of them with the newest, so it is no help against damage,
- * and it holds files that the engine has replaced. It stays only while it is read: by a follower, by a backup, or by
- * the applier that has yet to restore it.
+ * and it holds files that the engine has replaced. It stays only while it is read: by a follower or by a backup.
+ * Any snapshot stays while the applier may yet have to restore it.
  */
 final class SnapshotRetention {
     /** The list of the files that are being received. They stay over restarts and terms. */
@@ -126,7 +126,7 @@ final class SnapshotRetention {
         List<EntryId> obsolete = new ArrayList<>(all.subList(kept, all.size()));
         obsolete.removeAll(transfers.keySet());
         obsolete.remove(added);
-        obsolete.removeIf(last -> shared ? last.index() > passed : last.equals(sent));
+        obsolete.removeIf(last -> last.index() > passed || (!shared && last.equals(sent)));
         return obsolete;
     }
 

@@ -40,6 +40,12 @@ final class KeptSeedsTest {
         assertThat(Seeds.run(RunPlan.of(1453, FaultProfile.ALL)).hash()).isNotZero();
     }
 
+    /** A follower receives a second snapshot before its slow applier has restored the first, which must stay. */
+    @Test
+    void aSnapshotStaysUntilTheApplierHasRestoredIt() {
+        assertThat(Seeds.run(RunPlan.of(495, FaultProfile.LOCKS)).hash()).isNotZero();
+    }
+
     /** A bit is to change on a full disk, whose log must first begin anew after a snapshot. */
     @Test
     void aBitMayChangeOnAFullDisk() {
