@@ -86,7 +86,10 @@ public final class Shards implements AutoCloseable {
         return List.copyOf(connections);
     }
 
-    /** Waits up to half a second for outstanding answers, and closes the sessions. The connection stays open. */
+    /**
+     * Waits up to half a second for outstanding answers, and closes the sessions. Then waits up to two seconds for
+     * each shard whose callbacks still run. The connection stays open.
+     */
     @Override
     public void close() {
         children.forEach(child -> child.requestQueue().beginOrderlyClose());
