@@ -15,8 +15,8 @@ import java.util.Optional;
 /**
  * The data folder of one shard on this node. It decides whether its server is one of the shard's founders.
  *
- * <p>A node founds a shard with one folder only. An empty folder in its place has forgotten votes and entries, and two
- * of them would be a majority for a second history. A folder is set up in three steps, each of which is durable before
+ * <p>A node founds a shard with one folder only. An empty folder in its place has forgotten votes and entries, and
+ * such folders could begin a second history. A folder is set up in three steps, each of which is durable before
  * the next, and may be repeated after a crash:
  *
  * <ol>
