@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,6 +71,20 @@ final class SnapshotRetentionTest {
         follower.store.restored(id(10));
         follower.store.restored(id(20));
         follower.checkOnly(20, 3);
+    }
+
+    @Test
+    void receivedSnapshotsOfAStateOnTheHeapStayUntilTheApplierHasPassedThem() throws IOException {
+        for (long index : List.of(20L, 30L, 40L)) {
+            leader.publish(index);
+            follower.receive(leader, index, 100);
+        }
+        assertThat(follower.store.ids()).containsExactly(id(40), id(30), id(20));
+
+        follower.store.restored(id(40));
+        follower.publish(50);
+
+        assertThat(follower.store.ids()).containsExactly(id(50), id(40));
     }
 
     @Test
