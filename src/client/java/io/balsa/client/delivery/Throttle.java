@@ -123,7 +123,10 @@ final class Throttle {
         }
         Lane lane = request.lane();
         Pause pause = pauses.get(lane);
-        pause.refusals = Math.max(0, pause.refusals - 1);
+        // A server with little room accepts one request of each round, and refuses the next. If that answer only made
+        // up for the refusal, the pause would stay as long as it has ever been.
+        int forgiven = request.sentAt() <= pause.began ? 2 : 1;
+        pause.refusals = Math.max(0, pause.refusals - forgiven);
         if (lane == Lane.COMMAND && budget < NO_BUDGET) {
             budget = Math.min(NO_BUDGET, budget + request.commands() * (now - pause.began < CALM ? SLOW_GROWTH : 1));
         }

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,36 @@ final class OverloadTest {
 
         assertThat(client.countFor(LEADER)).isEqualTo(1);
         assertThat(client.next(LEADER).message()).isInstanceOf(ClientRequest.Submit.class);
+    }
+
+    /** The server has room for one message, so each answer comes with a refusal of the others. */
+    @Test
+    void thePausesAfterOneSlowAnswerBecomeShortAgain() {
+        List<Outcome<Applied>> outcomes =
+                client.submit(IntStream.range(0, 40).map(any -> 40_000).toArray());
+        ClientRequest.Submit slow = client.getsCommands(LEADER);
+        for (int i = 0; i < 8; i++) {
+            refuseAll();
+            client.passes(STEP).leads(LEADER);
+        }
+        refuseAll();
+        client.applies(slow, 2);
+
+        while (outcomes.size() < 40) {
+            if (client.passes(Duration.ofMillis(20)).leads(LEADER).countFor(LEADER) > 0) {
+                ClientRequest.Submit first = client.getsCommands(LEADER);
+                refuseAll();
+                client.applies(first, 2L + outcomes.size());
+            }
+        }
+
+        assertThat(outcomes).filteredOn(Outcome.Done.class::isInstance).hasSize(40);
+    }
+
+    private void refuseAll() {
+        while (client.countFor(LEADER) > 0) {
+            client.rejects(client.getsCommands(LEADER), Reason.BUSY);
+        }
     }
 
     @Test

@@ -294,7 +294,7 @@ final class TunnelIT {
     void aFloodWaitsForItsTurnAndCostsNoLock() throws Exception {
         settings.putAll(Map.of("raft.client.max-pending", "64 KiB", "raft.max-command-size", "32 KiB"));
         start();
-        Connection flood = open("http", Map.of());
+        Connection flood = open("http", Map.of("raft.client.timeout", "20 s")); // 50 turns, with a pause after each
         try (Coordination shared = Coordination.of(open("http", Map.of()));
                 Held lock = shared.lock("l").acquire(Waiting.LIMIT)) {
             List<Long> indexes = IntStream.range(0, 100).mapToObj(n -> flood.submit(put(30_000))).toList().stream()
