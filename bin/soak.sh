@@ -88,6 +88,7 @@ rounds() {
     longer CrashIT balsa.crash.rounds=100
     longer LinearizableIT balsa.linear.rounds=100
     longer MembershipIT balsa.member.rounds=100
+    longer ShardGrowthIT balsa.growth.rounds=12
     longer TransferIT balsa.transfer.rounds=200
     longer OverwriteIT balsa.overwrites=2000000
     longer LargeSnapshotIT balsa.snapshot.mib=1024

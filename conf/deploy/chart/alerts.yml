@@ -31,6 +31,13 @@ groups:
         annotations:
           summary: "No node leads group {{ $labels.group }} of cluster {{ $labels.cluster }}"
           description: "Nothing is committed until a majority of the nodes runs. Run: client.sh diagnose."
+      - alert: BalsaShardWithoutLeader
+        expr: min by (job, namespace, app, cluster, group) (raft_shards_leaderless) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} shards of cluster {{ $labels.cluster }} have no leader"
+          description: "Their keys cannot be used. Run: client.sh shard list."
       - alert: BalsaLeaderUnknown
         expr: raft_leader_known == 0
         for: 30s

@@ -396,3 +396,18 @@ tests:
             exp_annotations:
               summary: a-1 does not answer
               description: Start it. If a majority is down, the cluster accepts no commands.
+
+  - name: a shard of which all nodes are down is found, and a node that is cut off finds none
+    interval: 1m
+    input_series:
+      - {series: 'raft_shards_leaderless{job="balsa",instance="a1",cluster="a",group="main"}', values: '0x3 2x9'}
+      - {series: 'raft_shards_leaderless{job="balsa",instance="a2",cluster="a",group="main"}', values: '12x13'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: BalsaShardWithoutLeader, exp_alerts: []}
+      - eval_time: 6m
+        alertname: BalsaShardWithoutLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: main}
+            exp_annotations:
+              summary: 2 shards of cluster a have no leader
+              description: 'Their keys cannot be used. Run: client.sh shard list.'

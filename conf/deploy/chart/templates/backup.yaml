@@ -1,7 +1,8 @@
 {{- /* Old files go only after the new one was checked, and never those of another cluster id. */}}
 {{- define "balsa.backup" }}
+find "$PREFIX"-????????T??????Z.backup.draft -prune -mmin +360 -exec rm -rf {} + 2>/dev/null || :
 /opt/balsa/bin/client.sh --timeout 60s backup save "$PREFIX-`date -u +%Y%m%dT%H%M%SZ`.backup"
-ls -r "$PREFIX"-????????T??????Z.backup | tail -n +{{ add1 .Values.backup.keep }} | xargs rm -fv
+ls -dr "$PREFIX"-????????T??????Z.backup | tail -n +{{ add1 .Values.backup.keep }} | xargs rm -rfv
 {{- end }}
 
 {{- if .Values.backup.claim -}}

@@ -15,6 +15,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.NodeView;
+import io.balsa.shard.LocalShards;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.threads.Waits;
 import io.balsa.trace.RaftEvent;
@@ -78,8 +79,8 @@ final class EmbeddedNode implements Guardian.Owner {
         return system;
     }
 
-    NodeInternals internals() {
-        return new NodeInternals(system, failed, view);
+    NodeInternals internals(LocalShards shards) {
+        return new NodeInternals(system, failed, view, shards);
     }
 
     /** Completes with the client when the server has recovered, exceptionally when it cannot. */

@@ -8,34 +8,37 @@ import io.balsa.client.LogSubscription;
 import io.balsa.client.MachineClient;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
+import io.balsa.client.Shards;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.NodeConfig;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.node.ConfiguredMachines;
+import io.balsa.node.ConfiguredShards;
 import io.balsa.node.Guardian;
 import io.balsa.node.HttpProvider;
 import io.balsa.node.NodeInternals;
 import io.balsa.platform.host.ActorSystemStarter;
+import io.balsa.platform.host.GroupDispatchers;
 import io.balsa.platform.host.ListeningAddress;
 import io.balsa.platform.host.NetworkSettings;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
-import io.balsa.role.RaftNode;
 import io.balsa.shard.GroupServers;
-import io.balsa.shard.NodeShards;
-import io.balsa.shard.ShardHost;
+import io.balsa.shard.LocalShards;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -57,14 +60,16 @@ public final class Raft implements BalsaClient, AutoCloseable {
 
     private final EmbeddedNode node;
     private final NodeView view;
+    private final LocalShards shards;
     private final CompletableFuture<Connection> connection;
     private final CompletionStage<Void> ended;
     private final ShutdownHook hook;
     private volatile boolean closed;
 
-    private Raft(EmbeddedNode node, NodeView view, CompletableFuture<Connection> connection) {
+    private Raft(EmbeddedNode node, NodeView view, LocalShards shards, CompletableFuture<Connection> connection) {
         this.node = node;
         this.view = view;
+        this.shards = shards;
         this.connection = connection;
         this.ended = ActorSystemStarter.whenEnded(node.system()).thenRun(this::onEnded);
         this.hook = new ShutdownHook(node, connection);
@@ -96,20 +101,34 @@ public final class Raft implements BalsaClient, AutoCloseable {
     }
 
     /**
+     * Does {@link #start(Config, StateMachine)} for a node with {@code raft.shards}.
+     *
+     * @param shards for the name of each set, what creates a new state machine in each call. A set may be left out
+     *     if its settings name a class
+     * @throws IllegalArgumentException when the settings lack one of these sets
+     */
+    public static Raft start(
+            Config config, StateMachine machine, Map<String, Supplier<? extends StateMachine>> shards) {
+        return start(NodeConfig.of(config), machine, Optional.empty(), shards);
+    }
+
+    /**
      * Starts a server for a framework that shows its health and its metrics.
      *
      * @param listener gets every event of the server from its start, and must not block
      */
     @InternalApi
     public static Raft start(NodeConfig node, StateMachine machine, Optional<Consumer<RaftEvent>> listener) {
-        return start(node, machine, listener, NodeShards.NONE);
+        return start(node, machine, listener, Map.of());
     }
 
-    /** Starts a node that also runs shards. The package {@code io.balsa.shard} says why programs must not call this. */
-    @InternalApi
-    public static Raft start(
-            NodeConfig node, StateMachine machine, Optional<Consumer<RaftEvent>> listener, NodeShards shards) {
+    private static Raft start(
+            NodeConfig node,
+            StateMachine machine,
+            Optional<Consumer<RaftEvent>> listener,
+            Map<String, Supplier<? extends StateMachine>> ofShards) {
         node.requireKeys();
+        LocalShards shards = new ConfiguredShards(node, "on the class path").with(ofShards);
         new ConfiguredMachines(node.actorSystemConfig())
                 .keysIgnoredBy(machine, KeyValueMachine.class.getName())
                 .forEach(key -> QueuedLogger.of(Raft.class)
@@ -118,16 +137,14 @@ public final class Raft implements BalsaClient, AutoCloseable {
         Config network = NetworkSettings.ofNode(node, http.isPresent(), ListeningAddress.TIMEOUT);
         Environment environment = Environment.production(node.settings(), CoordinationMachines.beside(machine));
         RequestQueue requestQueue = new RequestQueue(node.client(), System::nanoTime);
-        Optional<GroupServers> groups =
-                shards.sets().isEmpty() ? Optional.empty() : Optional.of(GroupServers.production(environment, shards));
         Guardian.Setup setup = new Guardian.Setup(
                 node,
-                groups.map(ShardHost::create).orElseGet(() -> RaftNode.create(environment)),
+                GroupServers.production(environment, shards),
                 environment.view(),
-                http.map(provider -> provider.prepare(node, environment)));
-        Config system = groups.map(all -> all.withDispatchers(network)).orElse(network);
+                http.map(provider -> provider.prepare(node, environment, shards)));
+        Config system = GroupDispatchers.addTo(network, node);
         EmbeddedNode started = new EmbeddedNode(setup, requestQueue, system, listener);
-        Raft raft = new Raft(started, environment.view(), connect(started.whenRecovered(), requestQueue));
+        Raft raft = new Raft(started, environment.view(), shards, connect(started.whenRecovered(), requestQueue));
         if (node.actorSystemConfig().getBoolean(BY_HOOK)) {
             raft.hook.register();
         }
@@ -194,6 +211,11 @@ public final class Raft implements BalsaClient, AutoCloseable {
         return connection().machine(name);
     }
 
+    /** Does {@link Connection#shards}. */
+    public CompletionStage<Shards> shards(String set) {
+        return connection().shards(set);
+    }
+
     /** Returns the connection of this server to its cluster. It ends with this server. */
     @Override
     public Connection connection() {
@@ -232,6 +254,9 @@ public final class Raft implements BalsaClient, AutoCloseable {
         if (!node.system().whenTerminated().isCompleted()) {
             closed = true;
         }
+        if (connection.isDone() && !connection.isCompletedExceptionally()) {
+            connection().runtime().closeShards();
+        }
         if (node.close(ended)) {
             Future<?> unused = connection.thenAccept(Connection::close);
         }
@@ -240,7 +265,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
     /** Returns what the test kit needs to inject faults into this server, and a framework to watch it. */
     @InternalApi
     public NodeInternals internals() {
-        return node.internals();
+        return node.internals(shards);
     }
 
     private void onEnded() {

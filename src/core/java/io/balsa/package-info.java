@@ -16,7 +16,7 @@
  * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
  *               protocol, role, replica, discovery, journal, storage, store, machine, client, config, tls, transport,
  *               threads, platform, trace, measure, monitor, warmup, node; typed (machines of records); and the
- *               machines kv and lock; shard (several groups in one node, which programs are not offered)
+ *               machines kv and lock; shard (several groups in one node)
  * src/rocksdb   the engine for state on disk (rocksdb); no other module has native code
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
  *               the command line and HTTP both show (show)

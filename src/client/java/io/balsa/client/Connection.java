@@ -152,6 +152,14 @@ public final class Connection implements BalsaClient, AutoCloseable {
         return new MachineClient(this, name, Optional.empty());
     }
 
+    /**
+     * Returns the clients of a set of {@code raft.shards}; each call returns the same ones. The stage fails with an
+     * {@link UnavailableException} if the cluster has not placed such a set within {@code raft.client.timeout}.
+     */
+    public CompletionStage<Shards> shards(String set) {
+        return runtime.shards(Objects.requireNonNull(set, "set"));
+    }
+
     @Override
     public Connection connection() {
         return this;

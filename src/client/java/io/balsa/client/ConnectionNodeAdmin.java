@@ -12,8 +12,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Sends the requests of a {@link NodeAdmin} through the transport of a connection. */
-record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
+/** Sends the requests of a {@link NodeAdmin} through the transport of a connection.
+ * @param shard the group to ask in place of the connection's own */
+record ConnectionNodeAdmin(Connection connection, Optional<String> shard) implements NodeAdmin {
+    ConnectionNodeAdmin(Connection connection) {
+        this(connection, Optional.empty());
+    }
+
+    @Override
+    public NodeAdmin ofShard(String group) {
+        return new ConnectionNodeAdmin(connection, Optional.of(group));
+    }
+
     @Override
     public CompletionStage<AdminReply.Status> status(String address) {
         return ask(address, Plain.STATUS, AdminReply.Status.class);
@@ -56,8 +66,9 @@ record ConnectionNodeAdmin(Connection connection) implements NodeAdmin {
     @Override
     public <T extends AdminReply> CompletionStage<T> ask(String address, AdminQuestion question, Class<T> kind) {
         String node = PeerAddress.checked(address);
+        AdminQuestion addressed = shard.isPresent() ? new AdminQuestion.OfGroup(shard.get(), question) : question;
         Consumer<OutcomeFuture<T>> send =
-                answer -> connection.runtime().transport().ask(node, question, expecting(kind, node, answer));
+                answer -> connection.runtime().transport().ask(node, addressed, expecting(kind, node, answer));
         return question.isRepeatable()
                 ? connection.runtime().sendHarmless(send)
                 : connection.runtime().sendChange(send);

@@ -2,6 +2,8 @@ package io.balsa.client;
 
 import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.threads.OwnThreads;
 import java.time.Duration;
@@ -40,6 +42,7 @@ public final class ConnectionRuntime {
     /** Empty when stages complete on the client's own thread. */
     private final Optional<CallbackThread> callbacks;
 
+    private final ShardConnections shards;
     private final Connection connection;
     private final Connection direct;
     private final NamedMachineCheck namedMachines = new NamedMachineCheck();
@@ -49,12 +52,14 @@ public final class ConnectionRuntime {
             PendingFutures futures,
             Transport transport,
             Optional<PendingFutures> shared,
-            Optional<CallbackThread> callbacks) {
+            Optional<CallbackThread> callbacks,
+            ShardConnections shards) {
         this.requestQueue = requestQueue;
         this.futures = futures;
         this.transport = transport;
         this.shared = shared;
         this.callbacks = callbacks;
+        this.shards = shards;
         this.connection = new Connection(this);
         this.direct = callbacks.isEmpty() ? connection : newConnection(shared, Optional.empty());
     }
@@ -68,12 +73,18 @@ public final class ConnectionRuntime {
 
     /** Returns a connection over a client that the caller stops. Its stages complete on the client's thread. */
     static Connection borrowing(Transport transport, RequestQueue requestQueue) {
-        return new ConnectionRuntime(requestQueue, new PendingFutures(), transport, Optional.empty(), Optional.empty())
+        return new ConnectionRuntime(
+                        requestQueue,
+                        new PendingFutures(),
+                        transport,
+                        Optional.empty(),
+                        Optional.empty(),
+                        new ShardConnections())
                 .connection;
     }
 
     private Connection newConnection(Optional<PendingFutures> lifetime, Optional<CallbackThread> thread) {
-        return new ConnectionRuntime(requestQueue, futures, transport, lifetime, thread).connection;
+        return new ConnectionRuntime(requestQueue, futures, transport, lifetime, thread, shards).connection;
     }
 
     /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
@@ -136,6 +147,35 @@ public final class ConnectionRuntime {
         return sendHarmless(ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended)));
     }
 
+    /** Implements {@link Connection#shards}. */
+    CompletionStage<Shards> shards(String set) {
+        return beginForProgram(() -> shards.open(
+                        this, set, System.nanoTime() + connection.timeout().toNanos())
+                .thenApply(all -> shared.isEmpty() ? all : all.through(this::withOwnLifetime)));
+    }
+
+    private Connection withOwnLifetime(Connection shard) {
+        return shard.runtime().newConnection(shared, shard.runtime().callbacks);
+    }
+
+    /**
+     * Returns a new connection to a shard, which ends with this client. Its stages complete on the client's thread.
+     */
+    public Connection ofShard(Target shard, ShardSet set) {
+        RequestQueue queue =
+                new RequestQueue(ShardConnections.dividedBy(requestQueue.settings(), set.count()), System::nanoTime);
+        ConnectionRuntime child =
+                borrowing(transport.forShard(shard, queue), queue).runtime();
+        child.transport.ended().thenRun(child::endRequests);
+        futures.addListener(child::abort);
+        return child.connection;
+    }
+
+    /** Closes the connections of {@link Connection#shards}, while the client can still close their sessions. */
+    public void closeShards() {
+        shards.close();
+    }
+
     /** Implements {@link Connection#close}. */
     void close() {
         if (shared.isPresent()) {
@@ -143,10 +183,15 @@ public final class ConnectionRuntime {
             return;
         }
         requestQueue.beginOrderlyClose();
+        closeShards();
         transport.stop();
         endRequests();
         callbacks.ifPresent(thread -> {
+            long end = System.nanoTime() + CALLBACKS_TIMEOUT.toNanos();
             thread.awaitCallbacks(CALLBACKS_TIMEOUT);
+            shards.all().forEach(shard -> shard.callbacks
+                    .orElseThrow()
+                    .awaitCallbacks(Duration.ofNanos(Math.max(0, end - System.nanoTime()))));
             OwnThreads.endIdle();
         });
     }

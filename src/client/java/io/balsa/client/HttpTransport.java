@@ -44,6 +44,7 @@ final class HttpTransport implements Transport {
     private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
+    private final HttpClientSettings settings;
     private final RequestQueue requestQueue;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -68,7 +69,8 @@ final class HttpTransport implements Transport {
 
     private HttpTransport(HttpClientSettings settings, Target target, RequestQueue requestQueue) {
         this.requestQueue = requestQueue;
-        this.tunnel = new Failover(settings, target, events, this::onTunnelChanged);
+        this.settings = settings;
+        this.tunnel = new Failover(settings.forGroup(target.group()), target, events, this::onTunnelChanged);
         this.endpoints = new Endpoints<>(address -> tunnel);
         endpoints.at(tunnel.address());
         InFlightRequests inFlight = new InFlightRequests(0);
@@ -147,6 +149,11 @@ final class HttpTransport implements Transport {
     @Override
     public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
         run(() -> adminRequests.ask(address, question, requestQueue.deadline(), answer));
+    }
+
+    @Override
+    public Transport forShard(Target shard, RequestQueue queue) {
+        return new HttpTransport(settings, shard, queue);
     }
 
     /** Tries to close the client's session first. If that fails, the cluster removes the session later. */

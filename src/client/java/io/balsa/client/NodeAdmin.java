@@ -63,6 +63,12 @@ public interface NodeAdmin {
      */
     CompletionStage<AdminReply.MembersChanged> changeMembers(String address, Members members);
 
+    /** Returns the same requests to the servers of a shard. */
+    @InternalApi
+    default NodeAdmin ofShard(String group) {
+        throw Admin.refused("only the requests of a connection reach shards");
+    }
+
     /** Asks any question. The stage fails if the answer is of another kind. */
     @InternalApi
     default <T extends AdminReply> CompletionStage<T> ask(String address, AdminQuestion question, Class<T> kind) {

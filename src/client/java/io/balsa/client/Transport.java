@@ -68,6 +68,11 @@ public interface Transport {
     void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer);
 
     /**
+     * Returns a transport of the same kind to a shard of this cluster, which takes its calls from the queue.
+     */
+    Transport forShard(Target shard, RequestQueue queue);
+
+    /**
      * Closes the client's session, and waits a few seconds for its threads. Does nothing if the client belongs to the
      * caller that created the connection.
      */

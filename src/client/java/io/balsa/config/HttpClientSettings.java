@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardSet;
 import io.balsa.tls.ClientCredentials;
 import io.balsa.tls.TlsFiles;
 import io.balsa.tls.UnusableFileException;
@@ -61,6 +62,20 @@ public record HttpClientSettings(
                     Map.entry("raft.tls.password-file", ""),
                     Map.entry("raft.tls.reload-interval", "10 s")),
             "reference.conf of balsa-client");
+
+    /** Returns these settings for the tunnel to a group. The node must be told if that may be a shard. */
+    public HttpClientSettings forGroup(String wanted) {
+        return ShardSet.mayBeShard(wanted)
+                ? new HttpClientSettings(
+                        endpoints.stream()
+                                .map(endpoint -> endpoint.forShard(wanted))
+                                .toList(),
+                        clusterId,
+                        wanted,
+                        client,
+                        credentials)
+                : this;
+    }
 
     /** Returns whether one of these addresses is meant for HTTP. */
     public static boolean hasHttp(List<String> addresses) {

@@ -12,11 +12,20 @@ import java.util.regex.Pattern;
  *
  * @param host an IPv6 address is in brackets
  * @param prefix the path under which a proxy offers the node, without a slash at its end; usually empty
+ * @param shard the group that a tunnel asks for; empty for the main group
  */
 @InternalApi
-public record HttpEndpoint(boolean secure, String host, int port, String prefix) {
+public record HttpEndpoint(boolean secure, String host, int port, String prefix, String shard) {
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::(\\d{1,5}))?");
     private static final int LARGEST_PORT = 65_535;
+
+    public HttpEndpoint(boolean secure, String host, int port, String prefix) {
+        this(secure, host, port, prefix, "");
+    }
+
+    HttpEndpoint forShard(String group) {
+        return new HttpEndpoint(secure, host, port, prefix, group);
+    }
 
     /** Returns whether a text is meant as an HTTP address. */
     public static boolean isMeant(String address) {

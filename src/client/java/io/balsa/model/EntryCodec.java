@@ -209,9 +209,7 @@ final class EntryCodec {
         for (String machine : configuration.decisions().versions().keySet()) {
             bound += 2 * MAX_VARINT_BYTES + 3 * machine.length();
         }
-        for (ShardLayout layout : configuration.decisions().layouts()) {
-            bound += MAX_VARINT_BYTES + ShardLayoutCodec.bound(layout);
-        }
+        bound += ShardingCodec.bound(configuration.decisions().sharding());
         return bound + (10 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
     }
 
@@ -244,8 +242,8 @@ final class EntryCodec {
         writeNumber(decisions.restored() ? 1 : 0, out);
         writeNumber(decisions.skipped().size(), out);
         decisions.skipped().forEach(index -> writeNumber(index, out));
-        boolean withLayouts = !decisions.layouts().isEmpty();
-        boolean withDiskQuota = withLayouts || !decisions.diskQuota().equals(DiskQuota.NONE);
+        boolean withShards = !decisions.sharding().equals(Sharding.NONE);
+        boolean withDiskQuota = withShards || !decisions.diskQuota().equals(DiskQuota.NONE);
         if (withDiskQuota || !decisions.versions().isEmpty()) {
             writeNumber(decisions.versions().size(), out);
         }
@@ -257,9 +255,8 @@ final class EntryCodec {
             writeNumber(decisions.diskQuota().bytes(), out);
             writeNumber(decisions.diskQuota().keyValues() ? 1 : 0, out);
         }
-        if (withLayouts) {
-            writeNumber(decisions.layouts().size(), out);
-            decisions.layouts().forEach(layout -> ShardLayoutCodec.write(layout, out));
+        if (withShards) {
+            ShardingCodec.write(decisions.sharding(), out);
         }
     }
 
@@ -279,11 +276,8 @@ final class EntryCodec {
             versions.put(readText(in), (int) readNumber(in));
         }
         DiskQuota onDisk = in.hasRemaining() ? new DiskQuota(readNumber(in), readNumber(in) != 0) : DiskQuota.NONE;
-        List<ShardLayout> layouts = new ArrayList<>();
-        for (long left = in.hasRemaining() ? readNumber(in) : 0; left > 0; left--) {
-            layouts.add(ShardLayoutCodec.read(in));
-        }
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, layouts);
+        Sharding sharding = in.hasRemaining() ? ShardingCodec.read(in) : Sharding.NONE;
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, sharding);
     }
 
     private static Configuration readConfiguration(ByteBuffer in) {

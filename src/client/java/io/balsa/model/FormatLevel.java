@@ -32,7 +32,7 @@ public final class FormatLevel {
     /**
      * Every log has a {@link History} with an id, which each member keeps in its data folder. The key-value machine
      * lists when values expire, and replaces a value without changing its expiry. Decisions may have a {@link
-     * ShardLayout}.
+     * Sharding}.
      */
     public static final int FIFTH = 5;
 

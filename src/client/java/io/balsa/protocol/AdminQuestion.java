@@ -3,6 +3,7 @@ package io.balsa.protocol;
 import io.balsa.InternalApi;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import java.util.Arrays;
@@ -43,12 +44,21 @@ public sealed interface AdminQuestion {
     /** Reads what {@link #write} has written. Returns nothing for the question of a later version. */
     static Optional<AdminQuestion> read(ByteReader<RuntimeException> in) {
         String name = in.text();
+        if (!name.equals("GROUP")) {
+            return read(name, in);
+        }
+        String group = in.text();
+        return read(in.text(), in).filter(any -> NodeId.isOne(group)).map(question -> new OfGroup(group, question));
+    }
+
+    private static Optional<AdminQuestion> read(String name, ByteReader<RuntimeException> in) {
         return switch (name) {
             case "LOG" -> Optional.of(new Log(in.number(), in.number()));
             case "BACKUP" -> Optional.of(new Backup(in.number(), in.number()));
             case "SKIP" -> Optional.of(new Skip(in.number()));
             case "TRANSFER" -> Optional.of(new Transfer(in.flagged(ByteReader::text)));
             case "MEMBERS" -> Optional.of(ChangeMembers.read(in));
+            case "MOVE_SHARDS" -> Optional.of(new MoveShards(texts(in), texts(in), in.flag()));
             default ->
                 Arrays.stream(Plain.values())
                         .filter(plain -> plain.name().equals(name))
@@ -64,11 +74,17 @@ public sealed interface AdminQuestion {
         SNAPSHOTS,
         TAKE_SNAPSHOT,
         VERIFY,
-        REFILL;
+        REFILL,
+        SHARDS;
 
         @Override
         public boolean isPrivileged() {
-            return this != STATUS && this != CONDITION && this != SNAPSHOTS;
+            return this != STATUS && this != CONDITION && this != SNAPSHOTS && this != SHARDS;
+        }
+
+        @Override
+        public boolean hasLargeAnswer() {
+            return this == SHARDS;
         }
 
         @Override
@@ -164,9 +180,55 @@ public sealed interface AdminQuestion {
             }
             return new ChangeMembers(new Members(add, texts(in), texts(in), texts(in), texts(in), in.flag()));
         }
+    }
 
-        private static List<String> texts(ByteReader<RuntimeException> in) {
-            return in.list(in.count(Integer.BYTES), ByteReader::text);
+    /** Asks the leader of the main group to plan moves of shards.
+     * @param drain the members that are to lose all their shards; none to even out the shards of all members
+     * @param include drained members that may get shards again */
+    record MoveShards(List<String> drain, List<String> include, boolean dryRun) implements AdminQuestion {
+        public MoveShards {
+            drain = List.copyOf(drain);
+            include = List.copyOf(include);
         }
+
+        @Override
+        public boolean hasLargeAnswer() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.text("MOVE_SHARDS")
+                    .list(drain, ByteWriter::text)
+                    .list(include, ByteWriter::text)
+                    .flag(dryRun);
+        }
+    }
+
+    /** Asks the server of a shard, through a client of the main group. */
+    record OfGroup(String group, AdminQuestion question) implements AdminQuestion {
+        @Override
+        public boolean isPrivileged() {
+            return question.isPrivileged();
+        }
+
+        @Override
+        public boolean isRepeatable() {
+            return question.isRepeatable();
+        }
+
+        @Override
+        public boolean hasLargeAnswer() {
+            return question.hasLargeAnswer();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            question.write(out.text("GROUP").text(group));
+        }
+    }
+
+    private static List<String> texts(ByteReader<RuntimeException> in) {
+        return in.list(in.count(Integer.BYTES), ByteReader::text);
     }
 }

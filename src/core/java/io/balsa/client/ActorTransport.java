@@ -6,6 +6,7 @@ import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RelayedRequest;
 import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
@@ -42,12 +43,12 @@ public class ActorTransport implements Transport {
 
     /** Passes on the request of another client. The caller limits the memory of such requests. */
     public void relay(RelayedRequest request) {
-        client.tell(new RaftClient.Relay(request));
+        tell(new RaftClient.Relay(request));
     }
 
     @Override
     public void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer) {
-        client.tell(new RaftClient.SubmitAs(session, sequence, command, answer));
+        tell(new RaftClient.SubmitAs(session, sequence, command, answer));
     }
 
     @Override
@@ -57,52 +58,63 @@ public class ActorTransport implements Transport {
             long firstUnacknowledged,
             byte[] command,
             Consumer<? super Outcome<Applied>> answer) {
-        client.tell(new RaftClient.SubmitKept(session, sequence, firstUnacknowledged, command, answer));
+        tell(new RaftClient.SubmitKept(session, sequence, firstUnacknowledged, command, answer));
     }
 
     @Override
     public void await(byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
-        client.tell(new RaftClient.Await(query, consistency, wait, answer));
+        tell(new RaftClient.Await(query, consistency, wait, answer));
     }
 
     @Override
     public void openSession(Consumer<? super Outcome<Long>> answer) {
-        client.tell(new RaftClient.OpenSession(answer));
+        tell(new RaftClient.OpenSession(answer));
     }
 
     @Override
     public void openKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer) {
-        client.tell(new RaftClient.OpenKept(expireAfter, answer));
+        tell(new RaftClient.OpenKept(expireAfter, answer));
     }
 
     @Override
     public void closeSession(long session, Consumer<? super Outcome<Long>> answer) {
-        client.tell(new RaftClient.CloseSession(session, answer));
+        tell(new RaftClient.CloseSession(session, answer));
     }
 
     @Override
     public void releaseSession(Consumer<? super Outcome<Long>> answer) {
-        client.tell(new RaftClient.ReleaseSession(answer));
+        tell(new RaftClient.ReleaseSession(answer));
     }
 
     @Override
     public void subscribe(Subscriber subscriber) {
-        client.tell(new RaftClient.SubscribeAsync(subscriber));
+        tell(new RaftClient.SubscribeAsync(subscriber));
     }
 
     @Override
     public void listServers(Consumer<? super Outcome<List<String>>> answer) {
-        client.tell(new RaftClient.ListServers(answer));
+        tell(new RaftClient.ListServers(answer));
     }
 
     @Override
     public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
-        client.tell(new RaftClient.Ask(address, question, Optional.empty(), answer));
+        tell(new RaftClient.Ask(address, question, Optional.empty(), answer));
+    }
+
+    @Override
+    public Transport forShard(Target shard, RequestQueue queue) {
+        tell(new RaftClient.OpenShard(shard, queue));
+        return new ActorTransport(client) {
+            @Override
+            void tell(RaftClient.Command command) {
+                super.tell(new RaftClient.ToShard(queue, command));
+            }
+        };
     }
 
     /** Asks a server for another client, which has a timeout of its own. */
     public void ask(
             String address, AdminQuestion question, Duration timeout, Consumer<? super Outcome<AdminReply>> answer) {
-        client.tell(new RaftClient.Ask(address, question, Optional.of(timeout), answer));
+        tell(new RaftClient.Ask(address, question, Optional.of(timeout), answer));
     }
 }

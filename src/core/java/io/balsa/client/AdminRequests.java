@@ -9,11 +9,13 @@ import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.PendingAdminRequests;
 import io.balsa.client.link.PendingAdminRequests.Inquiry;
 import io.balsa.model.PeerAddress;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AdminRequest.GetStatus;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ShardStatus;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -60,7 +62,8 @@ final class AdminRequests implements RequestDispatcher.Context {
         this.nanos = setup.nanos();
         this.inbound = inbound;
         this.pendingAdminRequests = new PendingAdminRequests(setup.numbers());
-        this.changes = new PendingAdminChanges(pendingAdminRequests, this::statusRequest);
+        this.changes = new PendingAdminChanges(
+                pendingAdminRequests, (group, number) -> new GetStatus(group, number, inbound.small()));
     }
 
     @Override
@@ -183,7 +186,9 @@ final class AdminRequests implements RequestDispatcher.Context {
             return reply;
         }
         Target actual = new Target(status.cluster(), status.group());
-        if (!target.fits(actual)) {
+        if (target.known() && target.cluster().equals(actual.cluster()) && ShardSet.mayBeShard(actual.group())) {
+            return status; // a caller has asked for this shard
+        } else if (!target.fits(actual)) {
             return new AdminReply.Foreign(status.request(), actual.cluster(), actual.group());
         }
         target = actual;
@@ -191,7 +196,8 @@ final class AdminRequests implements RequestDispatcher.Context {
     }
 
     private void onStatus(Endpoint endpoint, AdminReply.Status status) {
-        if (learnsMembers) {
+        endpoint.setAbsent(status.role().equals(ShardStatus.ABSENT));
+        if (learnsMembers || endpoint.isAbsent()) {
             status.peers().forEach(peer -> endpoints.at(peer.address()));
         }
         if (status.leader().equals(Optional.of(status.node()))) {

@@ -80,6 +80,10 @@ final class ClientActor {
         AdminRequests.Inbound inbound =
                 new AdminRequests.Inbound(context.messageAdapter(AdminReply.class, AdminReplied::new), bulk.narrow());
         this.adminRequests = new AdminRequests(setup, endpoints, inbound);
+        if (setup.dialer() instanceof ShardClients.ShardDialer) {
+            adminRequests.learnMembers();
+            endpoints.searchReplicas();
+        }
         this.subscriptions = new ClientSubscriptions(context, timers, endpoints, client, adminRequests);
         this.spawnShardClients = () -> spawnShardClients(context, setup);
         this.dispatcher = new RequestDispatcher(
@@ -124,8 +128,8 @@ final class ClientActor {
                 .onMessage(ListServers.class, this::onListServers)
                 .onMessage(LearnMembers.class, this::onLearnMembers)
                 .onMessage(OfSubscription.class, this::onSubscriptionEvent)
-                .onMessage(RaftClient.OpenShards.class, this::toShardClients)
-                .onMessage(RaftClient.CloseShards.class, this::toShardClients)
+                .onMessage(RaftClient.OpenShard.class, this::toShardClients)
+                .onMessage(RaftClient.ToShard.class, this::toShardClients)
                 .onSignal(PostStop.class, this::onStop);
     }
 
@@ -279,7 +283,7 @@ final class ClientActor {
 
     private ActorRef<Command> spawnShardClients(ActorContext<Command> context, Setup setup) {
         ActorRef<Command> child = context.spawn(
-                ShardClients.create(setup, adminRequests.target().cluster()),
+                ShardClients.create(setup, subscriptions.servers()),
                 ShardClients.NAME,
                 DispatcherSelector.sameAsParent());
         context.watch(child);

@@ -277,6 +277,7 @@ final class ClientSubscriptions {
             return;
         }
         List<ActorEndpoint> answering = endpoints.all().stream()
+                .filter(endpoint -> !endpoint.isAbsent())
                 .filter(endpoint -> endpoint.answers(adminRequests.nanos())
                         && adminRequests.target().known())
                 .toList();
@@ -330,6 +331,9 @@ final class ClientSubscriptions {
                 state.server.map(server -> "; " + server + " answers " + reason).orElse("");
         if (reason == Reason.FOREIGN) {
             state.server.ifPresent(server -> server.setForeign(true));
+            state.needsServer = true;
+        } else if (reason == Reason.NOT_LEADER) { // only a node without the shard says that to a subscriber
+            state.server.ifPresent(server -> server.setAbsent(true));
             state.needsServer = true;
         } else if (reason == Reason.OUT_OF_RANGE) {
             int servers = endpoints.all().size();

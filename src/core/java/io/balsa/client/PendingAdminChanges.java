@@ -5,12 +5,14 @@ import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.PendingAdminRequests;
 import io.balsa.client.link.PendingAdminRequests.Inquiry;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -26,7 +28,7 @@ final class PendingAdminChanges {
     private static final long PROBE_INTERVAL = Duration.ofMillis(500).toNanos();
 
     private final PendingAdminRequests probes;
-    private final LongFunction<AdminRequest> statusRequest;
+    private final BiFunction<Target, Long, AdminRequest> statusRequest;
     private final Map<Long, Open> open = new LinkedHashMap<>();
 
     /**
@@ -55,9 +57,9 @@ final class PendingAdminChanges {
 
     /**
      * @param probes repeats the questions for the status, and numbers all requests
-     * @param statusRequest creates such a question for a request number
+     * @param statusRequest creates such a question for a group and a request number
      */
-    PendingAdminChanges(PendingAdminRequests probes, LongFunction<AdminRequest> statusRequest) {
+    PendingAdminChanges(PendingAdminRequests probes, BiFunction<Target, Long, AdminRequest> statusRequest) {
         this.probes = probes;
         this.statusRequest = statusRequest;
     }
@@ -105,7 +107,9 @@ final class PendingAdminChanges {
         asked.probing = true;
         asked.probedAt = now;
         Consumer<Optional<AdminReply>> answer = reply -> reply.ifPresent(status -> onStatus(asked, status));
-        probes.probe(new Inquiry(asked.change.endpoint(), asked.change.deadline(), statusRequest, answer), now);
+        Target group = asked.change.message().apply(asked.number).target();
+        LongFunction<AdminRequest> question = number -> statusRequest.apply(group, number);
+        probes.probe(new Inquiry(asked.change.endpoint(), asked.change.deadline(), question, answer), now);
     }
 
     private void onStatus(Open asked, AdminReply reply) {

@@ -13,7 +13,6 @@ import io.balsa.config.ClientSettings;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
-import io.balsa.protocol.ShardAddresses;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
@@ -159,11 +158,11 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     /** From now on the client also uses the members that servers name. */
     record LearnMembers() implements Command {}
 
-    /** Starts a client for each shard of a set, below this one. */
-    record OpenShards(ShardAddresses shards, Consumer<? super Outcome<List<ShardClients.Child>>> answer)
-            implements Command {}
+    /** Starts a client for a shard below this one. It ends with this one. */
+    record OpenShard(Target shard, RequestQueue queue) implements Command {}
 
-    record CloseShards(List<ShardClients.Child> clients) implements Command {}
+    /** A command for the client of a shard that has this queue. */
+    record ToShard(RequestQueue queue, Command command) implements Command {}
 
     enum Signal implements Command {
         SEND,

@@ -62,13 +62,18 @@ public record NodeConfig(
         Config parsed = ConfigFiles.parse(file);
         Config loaded = ConfigFiles.load(parsed, environment);
         ConfigReader configReader = reader(loaded, file.toString());
-        if (isChanged(loaded, "raft.state-machine") || isChanged(loaded, "raft.machines")) {
+        if (isChanged(loaded, "raft.state-machine") || isChanged(loaded, "raft.machines") || hasShardMachine(loaded)) {
             StrayKeys.ofSharedFile(configReader, parsed);
         } else {
             StrayKeys.ofNode(configReader, parsed);
             DoubtfulValues.checkBuiltInStore(configReader);
         }
         return readFile(configReader, environment, warnings);
+    }
+
+    private static boolean hasShardMachine(Config config) {
+        return config.withOnlyPath(ShardSettings.SECTION).entrySet().stream()
+                .anyMatch(setting -> setting.getKey().endsWith(ShardSettings.MACHINE));
     }
 
     private static boolean isChanged(Config config, String path) {
@@ -165,6 +170,7 @@ public record NodeConfig(
         HttpSettings http = reader.http();
         boolean warmup = configReader.read("raft.warmup", ValueType.SWITCH);
         reader.checkTls();
+        ShardSettings.read(configReader, settings.group());
         CrossChecks.check(configReader, settings);
         CrossChecks.check(configReader, settings, http);
         RequiredPekkoEntries.check(configReader);

@@ -151,11 +151,12 @@ final class UnknownKeys {
         }
     }
 
-    /** Returns whether a section may have any key: names of nodes or machines, or settings of Pekko. */
+    /** Returns whether a section may have any key: names of nodes, machines or shards, or settings of Pekko. */
     private static boolean isOpen(String name) {
         return name.equals("raft.peers")
                 || name.equals("raft.http.peers")
                 || name.equals("raft.machines")
+                || name.equals(ShardSettings.SECTION)
                 || name.equals("raft.extension.pekko")
                 || name.endsWith("-dispatcher");
     }

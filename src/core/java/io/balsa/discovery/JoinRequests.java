@@ -6,12 +6,10 @@ import io.balsa.model.Configuration;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
-import io.balsa.role.membership.CatchUp;
-import io.balsa.role.membership.CatchUp.Verdict;
+import io.balsa.role.membership.Learners;
 import io.balsa.role.membership.MembershipChange;
 import io.balsa.role.membership.Reconfiguration;
 import io.balsa.role.replication.Followers;
-import io.balsa.role.replication.Progress;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import java.util.Map;
@@ -34,7 +32,7 @@ public final class JoinRequests {
     private final Followers followers;
     private final Reconfiguration reconfiguration;
     private final Replica.Upkeep upkeep;
-    private final Map<NodeId, CatchUp> learners = new TreeMap<>();
+    private final Learners learners;
     private final Set<NodeId> reported = new TreeSet<>();
     private final Map<NodeId, CheckedAddress> addresses = new TreeMap<>();
 
@@ -47,6 +45,7 @@ public final class JoinRequests {
         this.followers = followers;
         this.reconfiguration = reconfiguration;
         this.upkeep = upkeep;
+        this.learners = new Learners(node, followers, reconfiguration);
     }
 
     /** Takes the next step for a node that asks, if the leader has no other configuration to append. */
@@ -61,7 +60,7 @@ public final class JoinRequests {
 
     private Optional<MembershipChange> next(Configuration now) {
         Map<NodeId, Hello> requests = joining.requests();
-        learners.keySet().removeIf(peer -> !now.isLearner(peer));
+        learners.retain(now);
         reported.retainAll(requests.keySet());
         addresses.keySet().retainAll(requests.keySet());
         return requests.values().stream()
@@ -83,7 +82,7 @@ public final class JoinRequests {
         }
         boolean due = refusal.isEmpty()
                 && change.hasQuorum(now, followers.reachableMembers())
-                && (isNew || hasCaughtUp(request));
+                && (isNew || learners.hasCaughtUp(request));
         return due ? Optional.of(change) : Optional.empty();
     }
 
@@ -114,25 +113,5 @@ public final class JoinRequests {
             addresses.put(peer, checked);
         }
         return checked.fits();
-    }
-
-    /**
-     * Whether the folder that asks has caught up just now, and holds the newest configuration, which may be younger
-     * than the round. After any verdict the rounds begin again.
-     */
-    private boolean hasCaughtUp(Hello request) {
-        NodeId peer = request.sender().from();
-        Progress progress = followers.get(peer);
-        long now = node.clock().now();
-        long last = node.log().last().index();
-        Verdict verdict = learners.computeIfAbsent(peer, absent -> reconfiguration.beginCatchUp())
-                .judge(now, progress.matchIndex(), last);
-        if (verdict != Verdict.WAIT) {
-            learners.remove(peer);
-        }
-        return verdict == Verdict.CAUGHT_UP
-                && progress.matchIndex() >= node.log().configurationIndex()
-                && followers.reachableMembers().contains(peer)
-                && progress.storage().equals(Optional.of(request.sender().storage()));
     }
 }

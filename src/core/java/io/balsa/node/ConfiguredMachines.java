@@ -73,7 +73,7 @@ public final class ConfiguredMachines {
         }
     }
 
-    private static MachineClass classOf(String key, ConfigValue value) {
+    static MachineClass classOf(String key, ConfigValue value) {
         if (value.valueType() != ConfigValueType.STRING) {
             throw BadConfigException.of(
                     value.origin(), key + "  must be the name of a class, such as \"com.shop.Stock\"");

@@ -5,6 +5,7 @@ import io.balsa.config.ClassPath;
 import io.balsa.config.NodeConfig;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
+import io.balsa.shard.LocalShards;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ public interface HttpProvider {
      */
     record Prepared(Consumer<ActorContext<?>> listen, Function<ActorRef<RaftMessage>, Behavior<?>> actor) {}
 
-    Prepared prepare(NodeConfig config, Environment environment);
+    Prepared prepare(NodeConfig config, Environment environment, LocalShards shards);
 
     /** The implementation on the class path, if there is one. */
     static Optional<HttpProvider> find() {

@@ -2,6 +2,7 @@ package io.balsa.node;
 
 import io.balsa.InternalApi;
 import io.balsa.role.NodeView;
+import io.balsa.shard.LocalShards;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -13,4 +14,5 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param view what the server is doing
  */
 @InternalApi
-public record NodeInternals(ActorSystem<?> system, CompletionStage<Throwable> failure, NodeView view) {}
+public record NodeInternals(
+        ActorSystem<?> system, CompletionStage<Throwable> failure, NodeView view, LocalShards shards) {}

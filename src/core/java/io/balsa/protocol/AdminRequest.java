@@ -37,6 +37,10 @@ public sealed interface AdminRequest extends RaftMessage {
             return new Transfer(target, request, replyTo, transfer.to());
         } else if (question instanceof AdminQuestion.ChangeMembers change) {
             return new ChangeMembers(target, request, replyTo, change.members());
+        } else if (question instanceof AdminQuestion.MoveShards move) {
+            return new MoveShards(target, request, replyTo, move.drain(), move.include(), move.dryRun());
+        } else if (question instanceof AdminQuestion.OfGroup shard) {
+            return of(shard.question(), new Target(target.cluster(), shard.group()), request, replyTo);
         }
         return switch ((AdminQuestion.Plain) question) {
             case STATUS -> new GetStatus(target, request, replyTo);
@@ -45,6 +49,7 @@ public sealed interface AdminRequest extends RaftMessage {
             case TAKE_SNAPSHOT -> new TriggerSnapshot(target, request, replyTo);
             case VERIFY -> new Verify(target, request, replyTo);
             case REFILL -> new Refill(target, request, replyTo);
+            case SHARDS -> new ListShards(target, request, replyTo);
         };
     }
 
@@ -90,6 +95,29 @@ public sealed interface AdminRequest extends RaftMessage {
      * {@link AdminReply.Begun}.
      */
     record Skip(Target target, long request, ActorRef<AdminReply> replyTo, long index) implements AdminRequest {}
+
+    /** Answered by {@link AdminReply.ShardList}, in any role. Ask only servers whose status names shards. */
+    @InternalApi
+    record ListShards(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
+
+    /**
+     * Asks the leader to plan moves; answered by {@link AdminReply.ShardList}, or refused by {@link
+     * AdminReply.Begun}.
+     */
+    @InternalApi
+    record MoveShards(
+            Target target,
+            long request,
+            ActorRef<AdminReply> replyTo,
+            List<String> drain,
+            List<String> include,
+            boolean dryRun)
+            implements AdminRequest {
+        public MoveShards {
+            drain = List.copyOf(drain);
+            include = List.copyOf(include);
+        }
+    }
 
     /** Makes this follower replace its state by the leader's; answered by {@link AdminReply.Begun}. */
     record Refill(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}

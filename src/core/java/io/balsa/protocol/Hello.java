@@ -77,6 +77,7 @@ public record Hello(
      * @param diskQuota how large the sender lets the state on disk grow
      * @param machines the names of its state machines that are not Balsa's own; older versions do not send them
      * @param shards only in the main group of a node that declares shards
+     * @param revision only in a shard: that of the newest order that the sender has saved in its folder
      */
     public record Replica(
             long quotaBytes,
@@ -89,7 +90,8 @@ public record Hello(
             List<MachineVersion> versions,
             DiskQuota diskQuota,
             Optional<List<String>> machines,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeclaredShards> shards) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeclaredShards> shards,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> revision) {
         /** The replica of a node that declares no shards. */
         public Replica(
                 long quotaBytes,
@@ -113,6 +115,7 @@ public record Hello(
                     versions,
                     diskQuota,
                     machines,
+                    Optional.empty(),
                     Optional.empty());
         }
     }
@@ -123,11 +126,21 @@ public record Hello(
      * @param sets those whose state machine the node has
      * @param zone the nodes of one zone may fail together; empty for none
      * @param stored the names of the sets of which the node had a folder when it started
+     * @param quotaBytes for the state on the heap of all its groups together; 0 for no limit
+     * @param diskQuotaBytes the same for the state on disk
+     * @param led the shards that it leads
      */
-    public record DeclaredShards(List<ShardSet> sets, String zone, List<String> stored) {
+    public record DeclaredShards(
+            List<ShardSet> sets,
+            String zone,
+            List<String> stored,
+            long quotaBytes,
+            long diskQuotaBytes,
+            List<ShardReport> led) {
         public DeclaredShards {
             sets = List.copyOf(sets);
             stored = List.copyOf(stored);
+            led = List.copyOf(led);
         }
     }
 

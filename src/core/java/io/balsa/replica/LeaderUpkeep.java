@@ -6,6 +6,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
@@ -66,7 +67,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         keepTime();
         if (own.refill.damage().isEmpty()) {
             keepQuota();
-            placeShards();
+            keepShards();
             keepReplicas();
         }
     }
@@ -90,10 +91,16 @@ final class LeaderUpkeep implements Replica.Upkeep {
         }
     }
 
-    private void placeShards() {
-        if (own.layouts.declared().isPresent() && leader.mayReconfigure()) {
-            own.layouts.withNextSet().map(Payload.Reconfigure::new).ifPresent(this::propose);
+    private void keepShards() {
+        if (leader.mayReconfigure()) {
+            own.shard.flatMap(ShardReplica::newerOrder).or(own.layouts::next).ifPresent(this::decide);
         }
+    }
+
+    /** No machine applies such an entry, so shards can move even while one fails on a command. */
+    private boolean decide(Sharding next) {
+        Configuration now = node.configuration();
+        return leader.propose(new Payload.Reconfigure(now.with(now.decisions().with(next))));
     }
 
     /**
@@ -152,11 +159,26 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     @Override
+    public Optional<String> objectionToChange(AdminRequest.Members change) {
+        return own.shard.isPresent() ? own.shard.get().objectionTo(change) : own.layouts.objectionTo(change);
+    }
+
+    @Override
+    public Optional<Replica.Destination> destination() {
+        return own.shard.flatMap(
+                shard -> shard.destination(peer -> objectionToJoining(peer).isEmpty()));
+    }
+
+    @Override
     public AdminReply handle(AdminRequest request) {
         if (request instanceof AdminRequest.Skip skip) {
             return skip(skip);
         } else if (request instanceof AdminRequest.Verify) {
             return schedule.verify(request, own.poison.index());
+        } else if (request instanceof AdminRequest.ListShards) {
+            return own.layouts.list(request);
+        } else if (request instanceof AdminRequest.MoveShards move) {
+            return leader.mayReconfigure() ? own.layouts.move(move, this::decide) : Answers.notReady(request);
         }
         return Answers.refused(
                 request,

@@ -45,6 +45,9 @@ public final class LocalReplica implements Replica {
     final MachineVersions versions;
     final ShardLayouts layouts;
 
+    /** Present if this group is a shard. */
+    final Optional<ShardReplica> shard;
+
     private final Node node;
     private final AppliedIndex applied;
     private final Runnable greet;
@@ -86,12 +89,18 @@ public final class LocalReplica implements Replica {
         this.refill = new Refill(node, others);
         this.poison = new Poison(node, others);
         this.store = new StoreHealth(node);
-        this.quotas = new Quotas(node, others, applied, code.machine());
+        this.quotas = new Quotas(node, others, applied, code.machine(), this::share);
         this.levels = new FormatLevels(node, others);
         this.versions = new MachineVersions(node, others, levels, code, files);
         this.machines = new PeerMachines(node, others, code.machine());
-        this.layouts = new ShardLayouts(node, others, code.shards());
+        this.layouts = new ShardLayouts(node, others, applied, code.shards().main());
+        this.shard = code.shards().shard().map(host -> new ShardReplica(node, applied, host));
         this.alarmLog = new AlarmLog(node);
+    }
+
+    /** Returns this group's part of the node's quotas. */
+    private double share() {
+        return shard.isPresent() ? shard.get().share() : layouts.share();
     }
 
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
@@ -124,8 +133,12 @@ public final class LocalReplica implements Replica {
 
     @Override
     public int priority() {
-        return isSuspended() || poison.isOvertaken()
-                ? 0
+        return isSuspended() || poison.isOvertaken() ? 0 : usualPriority();
+    }
+
+    private int usualPriority() {
+        return shard.isPresent()
+                ? shard.get().priority()
                 : node.settings().membership().priority();
     }
 
@@ -192,7 +205,8 @@ public final class LocalReplica implements Replica {
                 versions.running(),
                 quotas.ownOnDisk(),
                 Optional.of(machines.own()),
-                layouts.declared());
+                layouts.declared(),
+                shard.map(ShardReplica::savedRevision));
     }
 
     @Override
@@ -209,7 +223,8 @@ public final class LocalReplica implements Replica {
                 refill.isUnderWay(),
                 alarms(),
                 versions.running(),
-                applied.engine().map(engine -> storeStatus(usage.onDisk(), engine)));
+                applied.engine().map(engine -> storeStatus(usage.onDisk(), engine)),
+                layouts.sets());
     }
 
     private StoreStatus storeStatus(StoreUsage usage, Engine.Stats engine) {
@@ -236,12 +251,15 @@ public final class LocalReplica implements Replica {
         alarms.addAll(node.otherHistories().alarms(node.settings().membership().join()));
         node.peers().addresses().alarm().ifPresent(alarms::add);
         machines.alarm().ifPresent(alarms::add);
+        shard.ifPresent(own -> alarms.replaceAll(own::namingShard));
         return alarms;
     }
 
     @Override
     public AdminReply handle(AdminRequest request, Optional<NodeId> leader) {
-        if (!(request instanceof AdminRequest.Refill)) {
+        if (request instanceof AdminRequest.ListShards) {
+            return layouts.list(request);
+        } else if (!(request instanceof AdminRequest.Refill)) {
             return Answers.notLeader(request);
         }
         AdminReply.Begun answer =
@@ -312,9 +330,11 @@ public final class LocalReplica implements Replica {
         suspension.tick();
         digestCheck.compare();
         versions.saveSchemas();
-        layouts.reportCommitted();
+        layouts.tick();
         machines.compare();
-        alarmLog.update(alarms());
+        List<Alarm> alarms = alarms();
+        alarmLog.update(alarms);
+        shard.ifPresent(own -> own.report(alarms));
     }
 
     @Override

@@ -9,10 +9,12 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.Sharding;
 import io.balsa.protocol.Hello;
 import io.balsa.role.state.Node;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -24,26 +26,29 @@ final class Quotas {
     private final Node node;
     private final PeerReplicas others;
     private final AppliedIndex applied;
-    private final DiskQuota ownOnDisk;
+    private final DiskQuota ofNodeOnDisk;
+    private final DoubleSupplier share;
 
-    Quotas(Node node, PeerReplicas others, AppliedIndex applied, StateMachine machine) {
+    /** @param share returns this group's part of the node's quotas, which changes when shards move */
+    Quotas(Node node, PeerReplicas others, AppliedIndex applied, StateMachine machine, DoubleSupplier share) {
+        this.share = share;
         this.node = node;
         this.others = others;
         this.applied = applied;
         Settings.Store store = node.settings().store();
-        this.ownOnDisk = Stored.anyOnDisk(machine, store)
+        this.ofNodeOnDisk = Stored.anyOnDisk(machine, store)
                 ? new DiskQuota(store.quotaBytes(), store.keyValuesOnDisk())
                 : DiskQuota.NONE;
     }
 
     /** How large this server lets the state on the heap grow. */
     long ownBytes() {
-        return node.settings().replica().quotaBytes();
+        return Sharding.quota(node.settings().replica().quotaBytes(), share.getAsDouble());
     }
 
     /** How large this server lets the state on disk grow. */
     DiskQuota ownOnDisk() {
-        return ownOnDisk;
+        return new DiskQuota(Sharding.quota(ofNodeOnDisk.bytes(), share.getAsDouble()), ofNodeOnDisk.keyValues());
     }
 
     /** Returns the configuration with the limits that the members allow. */
@@ -56,7 +61,7 @@ final class Quotas {
         LongStream onHeap =
                 LongStream.concat(LongStream.of(ownBytes()), known.stream().mapToLong(Hello.Replica::quotaBytes));
         List<DiskQuota> onDisk = Stream.concat(
-                        Stream.of(ownOnDisk), known.stream().map(Hello.Replica::diskQuota))
+                        Stream.of(ownOnDisk()), known.stream().map(Hello.Replica::diskQuota))
                 .toList();
         Decisions before = now.decisions();
         return now.with(before.withQuota(smallest(onHeap, allKnown, before.quotaBytes()))

@@ -1,139 +1,212 @@
 package io.balsa.replica;
 
-import io.balsa.model.Configuration;
+import io.balsa.machine.context.AppliedIndex;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
+import io.balsa.model.Sharding;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.ShardMap;
+import io.balsa.protocol.ShardReport;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.state.HostedShards;
 import io.balsa.role.state.Node;
 import io.balsa.storage.FolderRefusedException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Agrees on the layouts of shards. Each member of the main group declares its sets in its greetings. When all declare
- * the same set, the leader places it and writes the layout into the configuration. From then on the log decides.
+ * Keeps the layouts of shards in the log of the main group. Each member declares its sets in its greetings,
+ * with the shards that it leads. When all declare the same set, the leader places it. From then on the log
+ * decides.
  */
 final class ShardLayouts {
-    private static final Hello.DeclaredShards NOTHING = new Hello.DeclaredShards(List.of(), "", List.of());
+    private static final Hello.DeclaredShards NOTHING =
+            new Hello.DeclaredShards(List.of(), "", List.of(), 0, 0, List.of());
 
     private final Node node;
     private final PeerReplicas others;
-    private final HostedShards hosted;
+    private final AppliedIndex applied;
+    private final Optional<HostedShards.OfMain> host;
     private final Map<ShardSet, String> loggedObstacles = new HashMap<>();
-    private int reportedLayouts;
+    private final ShardMoves moves = new ShardMoves();
+    private final Map<String, ShardReport> lastReports = new HashMap<>();
 
-    ShardLayouts(Node node, PeerReplicas others, HostedShards hosted) {
+    /** Whether a round of greetings has passed since the last {@link #next}. Only greetings bring news. */
+    private boolean isDue;
+
+    ShardLayouts(Node node, PeerReplicas others, AppliedIndex applied, Optional<HostedShards.OfMain> host) {
         this.node = node;
         this.others = others;
-        this.hosted = hosted;
+        this.applied = applied;
+        this.host = host;
     }
 
     Optional<Hello.DeclaredShards> declared() {
-        return hosted.declared();
+        return host.map(HostedShards.OfMain::declared);
+    }
+
+    private Sharding newest() {
+        return node.configuration().decisions().sharding();
     }
 
     /**
-     * Tells the shards of this process of the layouts that are newly committed.
-     *
-     * @throws FolderRefusedException when this node declares such a set differently, or lacks one that it must run
+     * Returns the sets that exist: those in the log, and those of which a member has folders although the log does
+     * not know them.
      */
-    void reportCommitted() {
-        List<ShardLayout> committed = node.committedConfiguration().decisions().layouts();
-        while (reportedLayouts < committed.size()) {
-            ShardLayout layout = committed.get(reportedLayouts++);
-            requireDeclared(layout);
-            hosted.listener()
-                    .accept(new HostedShards.Committed(
-                            layout, node.configuration().members(), node.storageId()));
+    Optional<List<ShardSet>> sets() {
+        if (host.isEmpty() && newest().layouts().isEmpty()) {
+            return Optional.empty();
+        }
+        Stream<ShardSet> forgotten = heard().values().stream().flatMap(member -> member.sets().stream()
+                .filter(set -> member.stored().contains(set.name())
+                        && newest().layout(set.name()).isEmpty()));
+        return Optional.of(Stream.concat(newest().sets().stream(), forgotten)
+                        .distinct()
+                        .toList())
+                .filter(sets -> !sets.isEmpty());
+    }
+
+    /** Returns the main group's part of the node's quotas. */
+    double share() {
+        return newest().layouts().isEmpty() ? 1 : Sharding.SHARE_OF_MAIN;
+    }
+
+    /**
+     * Tells the shards of this process what the main group knows.
+     *
+     * @throws FolderRefusedException when this node declares a set differently, or lacks one that it must run
+     */
+    void tick() {
+        isDue = host.isPresent() || !newest().layouts().isEmpty();
+        if (isDue) {
+            ShardMap map = map();
+            lastReports.putAll(map.leaders());
+            if (map.committed()) {
+                map.sharding().layouts().forEach(this::requireDeclared);
+            }
+            host.ifPresent(process -> process.show(map));
         }
     }
 
     private void requireDeclared(ShardLayout layout) {
-        Optional<ShardSet> own = declaredBy(node.id()).sets().stream()
+        Optional<ShardSet> own = declared().orElse(NOTHING).sets().stream()
                 .filter(set -> set.name().equals(layout.set().name()))
                 .findFirst();
-        if (!own.map(layout.set()::equals).orElse(layout.shardsOn(node.id()).isEmpty())) {
+        if (!own.map(layout.set()::equals).orElseGet(() -> layout.countOn(node.id()) == 0)) {
             throw new FolderRefusedException("the cluster has the shards " + layout.set() + ", but " + node.id()
                     + " declares " + own.map(ShardSet::toString).orElse("no such set")
-                    + ". Declare the set as the cluster has it, with its state machine; nothing is lost");
+                    + ". Declare the set in raft.shards as the cluster has it; nothing is lost");
         }
     }
 
-    /** Returns the configuration with one more layout, if a set can be placed now. Logs why the others cannot. */
-    Optional<Configuration> withNextSet() {
-        Configuration now = node.configuration();
-        for (ShardSet set : declaredBy(node.id()).sets()) {
-            if (now.decisions().layout(set.name()).isEmpty() && canPlace(set)) {
-                List<List<NodeId>> replicas = new ShardPlacement(
-                                ofMembers(this::zoneOf), now.decisions().layouts())
-                        .place(set);
-                return Optional.of(
-                        now.with(now.decisions().placing(new ShardLayout(set, replicas, ofMembers(this::founder)))));
-            }
+    private ShardMap map() {
+        Map<String, ShardReport> leaders = new TreeMap<>();
+        heard().values().forEach(member -> member.led()
+                .forEach(report -> leaders.merge(
+                        report.group(), report, BinaryOperator.maxBy(Comparator.comparingLong(ShardReport::term)))));
+        boolean committed =
+                newest().equals(node.committedConfiguration().decisions().sharding());
+        return new ShardMap(newest(), committed, node.configuration().members(), node.storageId(), leaders);
+    }
+
+    /** Returns what this server declares, and each member that it hears. */
+    private Map<NodeId, Hello.DeclaredShards> heard() {
+        Map<NodeId, Hello.DeclaredShards> heard = new TreeMap<>();
+        others.ofMembers()
+                .forEach((member, replica) -> heard.put(member, replica.shards().orElse(NOTHING)));
+        heard.keySet().removeIf(node.peers()::isQuiet);
+        heard.put(node.id(), declared().orElse(NOTHING));
+        return heard;
+    }
+
+    AdminReply list(AdminRequest request) {
+        return map().list(request.request(), newest());
+    }
+
+    /** Returns what a leader should append now: a new set, or the next steps of the moves. */
+    Optional<Sharding> next() {
+        if (!isDue) {
+            return Optional.empty();
+        }
+        isDue = false;
+        return declared().orElse(NOTHING).sets().stream()
+                .filter(set -> newest().layout(set.name()).isEmpty())
+                .flatMap(set -> placing(set).stream())
+                .findFirst()
+                .or(() -> Optional.of(moves.advanced(map(), heard().keySet())).filter(next -> !next.equals(newest())));
+    }
+
+    /** Returns the layouts with one more set, or logs why it cannot be placed. */
+    private Optional<Sharding> placing(ShardSet set) {
+        try {
+            Sharding next = new ShardPlanner(map(), heard(), lastReports).place(set, storageIds(), applied.usage());
+            return node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH
+                    ? Optional.of(next)
+                    : notPlacing(set, "it waits for format level 5, which raft.format-level must allow on all nodes");
+        } catch (ShardPlanner.Obstacle obstacle) {
+            return notPlacing(set, obstacle.getMessage());
+        }
+    }
+
+    /** A reason that differs only in a number of bytes is not logged again. */
+    private Optional<Sharding> notPlacing(ShardSet set, String reason) {
+        String kind = reason.replaceAll("\\d+ bytes", "");
+        if (!kind.equals(loggedObstacles.put(set, kind))) {
+            node.logger().warn("{} does not place the shards {}: {}", node.id(), set, reason);
         }
         return Optional.empty();
     }
 
-    private boolean canPlace(ShardSet set) {
-        Optional<String> obstacle = node.configuration().members().keySet().stream()
-                .flatMap(member -> obstacleAt(member, set).stream())
+    private SortedMap<NodeId, Long> storageIds() {
+        SortedMap<NodeId, Long> ids = new TreeMap<>(Map.of(node.id(), node.storageId()));
+        others.otherMembers().forEach(member -> node.peers()
+                .lastHello(member)
+                .ifPresent(hello -> ids.put(member, hello.sender().storage())));
+        return ids;
+    }
+
+    /** Plans the moves that an operator asks for.
+     * @param append writes the plan into the log, and returns false if the leader takes no entry now */
+    AdminReply move(AdminRequest.MoveShards request, Predicate<Sharding> append) {
+        if (newest().layouts().isEmpty()) {
+            return Answers.refused(request, "the group " + node.settings().group() + " keeps no shards; see shards.md");
+        }
+        try {
+            ShardMap map = map();
+            Sharding plan = new ShardPlanner(map, heard(), lastReports).move(request);
+            AdminReply.ShardList answer = map.list(request.request(), plan);
+            if (request.dryRun() || !answer.changed()) {
+                return answer;
+            }
+            node.recorder().adminRequested(request, "move shards, with none on " + plan.drained());
+            return append.test(plan) ? answer : Answers.notReady(request);
+        } catch (ShardPlanner.Obstacle obstacle) {
+            return Answers.refused(request, obstacle.getMessage());
+        }
+    }
+
+    /** Refuses to remove a member that has shards, by the layout or by the word of their leaders. */
+    Optional<String> objectionTo(AdminRequest.Members change) {
+        return node.configuration().members().keySet().stream()
+                .filter(member -> change.remove().contains(member.name()) && hasShards(member))
                 .findFirst()
-                .or(this::oldFormats)
-                .or(() -> ShardPlacement.obstacle(set, ofMembers(this::zoneOf)));
-        if (obstacle.isPresent() && !obstacle.get().equals(loggedObstacles.put(set, obstacle.get()))) {
-            node.logger().warn("{} does not place the shards {}: {}", node.id(), set, obstacle.get());
-        }
-        return obstacle.isEmpty();
+                .map(member -> member + " still has shards: first run client.sh shard drain " + member);
     }
 
-    private Optional<String> obstacleAt(NodeId member, ShardSet set) {
-        if (!member.equals(node.id())
-                && (node.peers().isQuiet(member)
-                        || node.peers().lastHello(member).isEmpty())) {
-            return Optional.of("it waits for " + member + ", because all members must be up");
-        } else if (declaredBy(member).stored().contains(set.name())) {
-            return Optional.of(member + " has folders of them that the log does not know, and a new layout would found"
-                    + " them a second time. Bring back the folders of the group "
-                    + node.settings().group());
-        }
-        return declaredBy(member).sets().contains(set)
-                ? Optional.empty()
-                : Optional.of(member + " declares " + declaredBy(member).sets() + ". Declare the same on all nodes");
-    }
-
-    private Optional<String> oldFormats() {
-        return node.committedConfiguration().formatLevel() < FormatLevel.FIFTH
-                ? Optional.of("it waits for format level 5, which raft.format-level must allow on all nodes")
-                : Optional.empty();
-    }
-
-    private Hello.DeclaredShards declaredBy(NodeId member) {
-        return (member.equals(node.id()) ? declared() : others.of(member).flatMap(Hello.Replica::shards))
-                .orElse(NOTHING);
-    }
-
-    private String zoneOf(NodeId member) {
-        return declaredBy(member).zone();
-    }
-
-    private ShardLayout.Founder founder(NodeId member) {
-        long storageId = member.equals(node.id())
-                ? node.storageId()
-                : node.peers().lastHello(member).orElseThrow().sender().storage();
-        return new ShardLayout.Founder(node.configuration().members().get(member), storageId);
-    }
-
-    private <T> SortedMap<NodeId, T> ofMembers(Function<NodeId, T> value) {
-        SortedMap<NodeId, T> values = new TreeMap<>();
-        node.configuration().members().keySet().forEach(member -> values.put(member, value.apply(member)));
-        return values;
+    private boolean hasShards(NodeId member) {
+        return map().list(0, newest()).shards().stream().anyMatch(shard -> shard.concerns(member.name()))
+                || map().leaders().values().stream()
+                        .anyMatch(report -> report.voters().contains(member));
     }
 }

@@ -23,6 +23,7 @@ import io.balsa.role.command.Proposals;
 import io.balsa.role.election.CheckQuorum;
 import io.balsa.role.election.LeadershipTransfer;
 import io.balsa.role.membership.Reconfiguration;
+import io.balsa.role.membership.Relocation;
 import io.balsa.role.read.LeaderReads;
 import io.balsa.role.replication.Followers;
 import io.balsa.role.replication.LeaderLog;
@@ -52,6 +53,7 @@ final class Leader extends Role implements Replica.Proposer {
     private final LeaderReads reads;
     private final LeadershipTransfer leadershipTransfer;
     private final Reconfiguration reconfiguration;
+    private final Relocation relocation;
     private final JoinRequests joinRequests;
     private final Replica.Upkeep upkeep;
     private final CheckQuorum checkQuorum;
@@ -67,7 +69,8 @@ final class Leader extends Role implements Replica.Proposer {
         this.reads = new LeaderReads(node, replication, log);
         this.leadershipTransfer = new LeadershipTransfer(node, followers, replication.lease(), server.stallDetector());
         this.upkeep = node.replica().beginUpkeep(this);
-        this.reconfiguration = new Reconfiguration(node, followers, log, upkeep::objectionToJoining);
+        this.reconfiguration = new Reconfiguration(node, followers, log, upkeep);
+        this.relocation = new Relocation(node, followers, reconfiguration);
         this.joinRequests = new JoinRequests(node, server.joining(), followers, reconfiguration, upkeep);
     }
 
@@ -300,6 +303,7 @@ final class Leader extends Role implements Replica.Proposer {
         upkeep.tick();
         if (!leadershipTransfer.isUnderWay()) {
             reconfiguration.recordAddresses();
+            upkeep.destination().ifPresent(relocation::proceed);
         }
         return leadershipTransfer.mustStepDown() ? stepDown("it is suspended") : reconfigure();
     }

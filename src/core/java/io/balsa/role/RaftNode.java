@@ -28,6 +28,7 @@ import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import io.balsa.threads.ActorLog;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -76,7 +77,7 @@ public final class RaftNode {
             if (!environment.settings().storage().sync()) {
                 logger(context).warn(SYNC_OFF_WARNING, environment.settings().nodeId());
             }
-            Storage storage = Storage.open(environment.disk(), options(environment));
+            Storage storage = Storage.open(environment.disk(), options(environment.settings(), environment.random()));
             boolean started = false;
             try {
                 Behavior<RaftMessage> follower = start(context, timers, environment, hosting, storage);
@@ -115,8 +116,7 @@ public final class RaftNode {
 
     /** Returns the options with which a server opens its folder. */
     @InternalApi
-    public static StorageOptions options(Environment environment) {
-        Settings settings = environment.settings();
+    public static StorageOptions options(Settings settings, RandomGenerator random) {
         return new StorageOptions(
                 settings.clusterId(),
                 settings.group(),
@@ -124,7 +124,7 @@ public final class RaftNode {
                 settings.storage().sync(),
                 settings.storage().segmentBytes(),
                 settings.storage().reuseBytes(),
-                () -> environment.random().nextLong());
+                random::nextLong);
     }
 
     private static Workers workers(

@@ -84,7 +84,10 @@ final class Server {
     /** The event stream never waits for its subscribers. */
     private static Consumer<RaftEvent> publisher(ActorContext<?> context, Hosting hosting) {
         EventStream events = Adapter.toClassic(context.getSystem()).eventStream();
-        return hosting.isShard() ? event -> {} : events::publish;
+        return hosting.shards()
+                .shard()
+                .<Consumer<RaftEvent>>map(shard -> shard::hear)
+                .orElse(events::publish);
     }
 
     /** Begins to take part in the cluster, as a follower (§5.2). */

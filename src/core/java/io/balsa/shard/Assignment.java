@@ -1,81 +1,83 @@
 package io.balsa.shard;
 
+import io.balsa.config.Settings;
 import io.balsa.machine.codec.ByteReader;
 import io.balsa.machine.codec.ByteWriter;
-import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
+import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
-import io.balsa.role.state.HostedShards;
+import io.balsa.protocol.ShardMap;
 import io.balsa.storage.CorruptionException;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /**
- * What a layout says about one shard on this node.
+ * What a layout says about one shard on this node. The shard's folder keeps it.
  *
  * @param shard its number within the set
- * @param nodes its first members, in the order in which they are preferred as its leader
- * @param addresses of these nodes, in the same order
- * @param shardsOnNode how many shards of the set this node has
- * @param mayFound whether the layout names the folder that this node now has for the main group
+ * @param first the addresses of the shard's nodes when the folder was made, and of this node
+ * @param share the shard's part of this node's memory and disk
+ * @param mayFound whether the layout names this node as a founder, with the folder that it has for the main
+ *     group
  */
 record Assignment(
-        ShardSet set, int shard, List<NodeId> nodes, List<String> addresses, int shardsOnNode, boolean mayFound) {
-    /** Returns the shards that a layout gives to a node. */
-    static List<Assignment> of(HostedShards.Committed committed, NodeId self) {
-        ShardLayout layout = committed.layout();
-        List<Integer> own = layout.shardsOn(self);
-        return own.stream()
-                .map(shard -> new Assignment(
-                        layout.set(),
-                        shard,
-                        layout.replicas().get(shard),
-                        layout.addresses(shard, committed.members()),
-                        own.size(),
-                        layout.founders().get(self).storageId() == committed.storageId()))
-                .toList();
+        ShardSet set, int shard, Map<NodeId, String> first, ShardOrder order, double share, boolean mayFound) {
+    static Assignment of(ShardMap map, ShardLayout layout, int number, Settings node) {
+        ShardLayout.Shard shard = layout.shards().get(number);
+        Map<NodeId, String> first = new TreeMap<>(map.members());
+        first.keySet().retainAll(shard.settled().nodes());
+        boolean isFounder = shard.settled().revision() == 0 && first.containsKey(node.nodeId());
+        boolean mayFound = isFounder
+                && first.size() == layout.set().replicas()
+                && Objects.equals(layout.founders().get(node.nodeId()), map.storageId());
+        first.putIfAbsent(node.nodeId(), node.address());
+        return new Assignment(
+                layout.set(),
+                number,
+                first,
+                shard.order(),
+                map.sharding().shareOfShard(layout, node.nodeId()),
+                mayFound);
     }
 
     String group() {
         return set.group(shard);
     }
 
-    /** Returns the priority of a node as the leader: 3 for the first, 2 for its successor, and 1 for all others. */
-    int priorityOf(NodeId node) {
-        return Math.max(1, 3 - nodes.indexOf(node));
-    }
-
-    /** Returns the first configuration of the shard. */
-    Configuration members() {
-        return Configuration.of(
-                IntStream.range(0, nodes.size()).boxed().collect(Collectors.toMap(nodes::get, addresses::get)));
-    }
-
     /** The same with newer addresses of some nodes. */
     Assignment at(Map<NodeId, String> newer) {
-        List<String> merged = IntStream.range(0, nodes.size())
-                .mapToObj(i -> newer.getOrDefault(nodes.get(i), addresses.get(i)))
-                .toList();
-        return new Assignment(set, shard, nodes, merged, shardsOnNode, mayFound);
+        Map<NodeId, String> merged = new TreeMap<>(first);
+        merged.replaceAll(newer::getOrDefault);
+        return new Assignment(set, shard, merged, order, share, mayFound);
+    }
+
+    /**
+     * The same with the order and the share of another, unless that is older. A node that catches up sees old ones.
+     */
+    Assignment following(Assignment other) {
+        return other.order.revision() < order.revision()
+                ? this
+                : new Assignment(set, shard, first, other.order, other.share, mayFound);
     }
 
     /** Leaves out {@link #mayFound}, which only a committed layout can say. */
     void write(ByteWriter out) {
         out.text(set.name()).integer(set.count()).integer(set.replicas()).integer(shard);
-        out.list(nodes, (same, node) -> out.text(node.name()));
-        out.list(addresses, ByteWriter::text).integer(shardsOnNode);
+        out.list(first.keySet(), (same, node) -> out.text(node.name()).text(first.get(node)));
+        out.number(order.revision()).list(order.nodes(), (same, node) -> out.text(node.name()));
+        out.number(Double.doubleToLongBits(share));
     }
 
     static Assignment read(ByteReader<CorruptionException> in) {
-        return new Assignment(
-                new ShardSet(in.text(), in.integer(), in.integer()),
-                in.integer(),
-                in.list(in.count(), node -> NodeId.of(node.text())),
-                in.list(in.count(), ByteReader::text),
-                in.integer(),
-                false);
+        ShardSet set = new ShardSet(in.text(), in.integer(), in.integer());
+        int shard = in.integer();
+        Map<NodeId, String> first = new TreeMap<>();
+        for (int left = in.count(); left > 0; left--) {
+            first.put(NodeId.of(in.text()), in.text());
+        }
+        ShardOrder order = new ShardOrder(in.number(), in.list(in.count(), node -> NodeId.of(node.text())));
+        return new Assignment(set, shard, first, order, Double.longBitsToDouble(in.number()), false);
     }
 }

@@ -2,20 +2,19 @@ package io.balsa.shard;
 
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
+import io.balsa.model.Sharding;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Derives the settings of each group from those of its node. The node's limits of memory and disk are divided: the main
- * group gets a quarter, each set an equal part of the rest, and each of the node's shards an equal part of its set's.
- * No part is smaller than a server needs, so with many shards the sum exceeds the node's limit.
+ * Derives the settings of each group from those of its node. The node's limits of memory and disk are divided,
+ * as {@link Sharding#shareOfShard} says. Quotas stay whole here, because the server divides them anew after
+ * each move. No part is smaller than a server needs, so with many shards the sum exceeds the node's limit.
  */
 final class GroupSettings {
     private static final long MIB = 1 << 20;
-    private static final long SMALLEST_QUOTA = 64 << 10;
     private static final long SMALLEST_ENGINE = 16 * MIB;
-    private static final double SHARE_OF_MAIN = 0.25;
 
     private final Settings node;
     private final double share;
@@ -26,28 +25,25 @@ final class GroupSettings {
     }
 
     static Settings ofMain(Settings node) {
-        return new GroupSettings(node, SHARE_OF_MAIN)
+        return new GroupSettings(node, Sharding.SHARE_OF_MAIN)
                 .of(node.group(), node.dataDir(), node.bootstrap(), node.membership());
     }
 
-    /**
-     * The layout gives a shard its priority; {@code raft.priority} is only for the main group.
-     *
-     * @param sets how many sets the node declares
-     */
-    static Settings ofShard(Settings node, int sets, Assignment shard, boolean founder) {
+    /** Its order gives a shard its priority; {@code raft.priority} is only for the main group. */
+    static Settings ofShard(Settings node, Assignment shard, boolean founder) {
         Settings.Membership usual = node.membership();
         Settings.Membership membership = new Settings.Membership(
                 !founder,
-                shard.priorityOf(node.nodeId()),
+                shard.order().priorityOf(node.nodeId()),
                 usual.catchUpRounds(),
                 usual.catchUpTimeout(),
                 usual.maxUnknownNodes(),
                 usual.formatLevel(),
                 Optional.empty(),
                 usual.listenBeforeFounding());
-        Configuration members = shard.at(Map.of(node.nodeId(), node.address())).members();
-        return new GroupSettings(node, (1 - SHARE_OF_MAIN) / sets / shard.shardsOnNode())
+        Configuration members =
+                Configuration.of(shard.at(Map.of(node.nodeId(), node.address())).first());
+        return new GroupSettings(node, shard.share())
                 .of(shard.group(), folder(node, shard.group()), members, membership);
     }
 
@@ -73,7 +69,7 @@ final class GroupSettings {
                 membership,
                 node.tracing(),
                 node.tls(),
-                part(node.replica()),
+                node.replica(),
                 part(node.store()));
     }
 
@@ -121,16 +117,12 @@ final class GroupSettings {
                 part(all.writeRate(), MIB));
     }
 
-    private Settings.Replica part(Settings.Replica all) {
-        return new Settings.Replica(part(all.quotaBytes(), SMALLEST_QUOTA), all.verifyInterval(), all.trustSnapshots());
-    }
-
     private Settings.Store part(Settings.Store all) {
         return new Settings.Store(
                 all.keyValuesOnDisk(),
                 part(all.memoryBytes(), SMALLEST_ENGINE),
                 part(all.bufferBytes(), MIB),
-                part(all.quotaBytes(), SMALLEST_QUOTA),
+                all.quotaBytes(),
                 all.readers(),
                 all.checkInterval(),
                 all.maxQueryTime());

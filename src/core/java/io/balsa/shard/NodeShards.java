@@ -13,22 +13,16 @@ import java.util.function.Function;
  * The shards that a node declares.
  *
  * @param machines creates for each set the state machine of a replica, given the name of its group
+ * @param keyValues the sets whose state machine is the key-value store
  * @param zone the nodes of one zone may fail together; empty for none
  */
 @InternalApi
-public record NodeShards(Map<ShardSet, Function<String, StateMachine>> machines, String zone) {
-    public static final NodeShards NONE = new NodeShards(Map.of(), "");
+public record NodeShards(Map<ShardSet, Function<String, StateMachine>> machines, Set<ShardSet> keyValues, String zone) {
+    public static final NodeShards NONE = new NodeShards(Map.of(), Set.of(), "");
 
-    /** @throws IllegalArgumentException when two sets have one name, or there are too many shards */
     public NodeShards {
         machines = Map.copyOf(machines);
-        Set<ShardSet> sets = machines.keySet();
-        if (sets.stream().map(ShardSet::name).distinct().count() < sets.size()) {
-            throw new IllegalArgumentException("two sets of " + sets + " have the same name: rename one");
-        }
-        if (sets.stream().mapToInt(ShardSet::count).sum() > ShardSet.MAX_SHARDS) {
-            throw new IllegalArgumentException(sets + " are too many shards: declare at most " + ShardSet.MAX_SHARDS);
-        }
+        keyValues = Set.copyOf(keyValues);
     }
 
     /** Returns the sets in the order of their names. */

@@ -15,18 +15,18 @@ import java.util.Optional;
 /**
  * The data folder of one shard on this node. It decides whether its server is one of the shard's founders.
  *
- * <p>A node founds a shard with one folder only. An empty folder in its place has forgotten votes and entries, and
- * such folders could begin a second history. A folder is set up in three steps, each of which is durable before
- * the next, and may be repeated after a crash:
+ * <p>A node founds a shard with one folder only. An empty folder in its place has forgotten votes and entries,
+ * and such folders could begin a second history. A folder is set up in three steps, each of which is durable
+ * before the next, and may be repeated after a crash:
  *
  * <ol>
  *   <li>It gets the files of an empty server, with a storage id.
  *   <li>If it is the founder, the folder of the main group gets the file {@code founded-GROUP} with that id.
- *   <li>It gets the file {@code shard}: the id, whether it is the founder, and its {@link Assignment}.
+ *   <li>It gets the file {@code shard}: its {@link Claim}.
  * </ol>
  *
- * <p>If the node loses the shard's folder, the file of step 2 keeps the next one from founding. If it loses that of the
- * main group too, the layout does, because it names the lost one.
+ * <p>If the node loses the shard's folder, the file of step 2 keeps the next one from founding. If it loses
+ * that of the main group too, the layout does, because it names the lost one.
  */
 final class ShardFolder {
     private static final CheckedFile CLAIM = new CheckedFile("shard", 0x62534844);
@@ -36,7 +36,9 @@ final class ShardFolder {
     private final Disk mainDisk;
     private final CheckedFile founded;
 
-    private record Claim(long storageId, boolean founder, Assignment assignment) {}
+    /** What the folder was set up for.
+     * @param keyValues whether its state machine is the key-value store */
+    record Claim(long storageId, boolean founder, boolean keyValues, Assignment assignment) {}
 
     ShardFolder(String group, Disk disk, Disk mainDisk) {
         this.disk = disk;
@@ -54,16 +56,11 @@ final class ShardFolder {
         return StorageIdentity.read(disk).formatVersion() > StorageIdentity.FORMAT_VERSION;
     }
 
-    /** Returns what the folder was set up for; empty until that is complete. */
-    Optional<Assignment> assignment() throws IOException {
-        return claim().map(Claim::assignment);
-    }
-
-    /** Sets the folder up unless that is done, and returns whether its server is a founder. */
-    boolean setUp(Assignment assignment, StorageOptions options) throws IOException {
+    /** Sets the folder up unless that is done. */
+    Claim setUp(Assignment assignment, boolean keyValues, StorageOptions options) throws IOException {
         Optional<Claim> earlier = claim();
         if (earlier.isPresent()) {
-            return earlier.get().founder();
+            return earlier.get();
         }
         try (Storage storage = Storage.open(disk, options)) {
             long storageId = storage.identity().storageId();
@@ -74,21 +71,43 @@ final class ShardFolder {
             if (founder) { // also if the file is there, because a killed process may have left it without a sync
                 founded.write(mainDisk, ByteBuffer.allocate(Long.BYTES).putLong(0, storageId));
             }
-            ByteWriter out = new ByteWriter().number(storageId).flag(founder);
-            assignment.write(out);
-            CLAIM.write(disk, ByteBuffer.wrap(out.end()));
-            return founder;
+            return write(new Claim(storageId, founder, keyValues, assignment));
         }
     }
 
-    /** A file that was copied here, or was left when the others were deleted, does not count. */
-    private Optional<Claim> claim() throws IOException {
+    /** Saves a newer order or share, and returns what the folder then has; empty if it is not set up. */
+    Optional<Assignment> update(Assignment newer) throws IOException {
+        Optional<Claim> found = claim();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Claim old = found.get();
+        Assignment next = (hasCommitted() ? old.assignment().at(newer.first()) : old.assignment()).following(newer);
+        if (!next.equals(old.assignment())) {
+            write(new Claim(old.storageId(), old.founder(), old.keyValues(), next));
+        }
+        return Optional.of(next);
+    }
+
+    private Claim write(Claim claim) throws IOException {
+        ByteWriter out =
+                new ByteWriter().number(claim.storageId()).flag(claim.founder()).flag(claim.keyValues());
+        claim.assignment().write(out);
+        CLAIM.write(disk, ByteBuffer.wrap(out.end()));
+        return claim;
+    }
+
+    /**
+     * Empty until the folder is set up. A file that was copied here, or was left when the others were deleted, does
+     * not count.
+     */
+    Optional<Claim> claim() throws IOException {
         if (!exists() || !disk.exists(CLAIM.name())) {
             return Optional.empty();
         }
         ByteReader<CorruptionException> in =
                 new ByteReader<>(CLAIM.read(disk), reason -> new CorruptionException(CLAIM.name(), 0, reason));
-        Claim claim = new Claim(in.number(), in.flag(), Assignment.read(in));
+        Claim claim = new Claim(in.number(), in.flag(), in.flag(), Assignment.read(in));
         return claim.storageId() == StorageIdentity.read(disk).storageId() ? Optional.of(claim) : Optional.empty();
     }
 }

@@ -1,19 +1,20 @@
 package io.balsa.shard;
 
 import io.balsa.InternalApi;
+import io.balsa.config.Settings;
+import io.balsa.model.ShardLayout;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
-import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.ShardMap;
 import io.balsa.role.RaftNode;
 import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -42,13 +44,17 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private final ActorRef<RaftMessage> main;
     private final Set<String> declared;
     private final Map<String, ActorRef<RaftMessage>> running = new LinkedHashMap<>();
+    private final Map<String, ActorRef<ShardSupervisor.Command>> supervisors = new LinkedHashMap<>();
+
+    /** The last map of which all supervisors have been told. */
+    private ShardMap followed = ShardMap.EMPTY;
 
     private ShardHost(ActorContext<Object> context, GroupServers servers) {
         super(context);
         this.servers = servers;
-        this.declared = Set.copyOf(servers.shards().groups());
+        this.declared = Set.copyOf(servers.shards().declared().groups());
         this.main = context.spawn(
-                servers.main(context.getSelf()::tell),
+                servers.main(context.getSelf()::tell, context.getSelf()::tell),
                 "main",
                 servers.dispatcherOf(servers.node().settings().group()));
         context.watch(main);
@@ -72,7 +78,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .onMessage(Hello.class, hello -> route(hello.sender().group(), hello))
                 .onMessage(AdminRequest.class, request -> route(request.target().group(), request))
                 .onMessage(Local.Resign.class, this::onResign)
-                .onMessage(Assignment.class, this::onAssigned)
+                .onMessage(Assignment.class, this::supervise)
+                .onMessage(ShardMap.class, map -> map.committed() ? onCommitted(map) : this)
+                .onMessage(ShardSupervisor.Left.class, this::onLeft)
                 .onMessage(ShardSupervisor.Started.class, this::onStarted)
                 .onMessage(ShardSupervisor.Paused.class, this::onPaused)
                 .onMessage(ShardSupervisor.Failed.class, failed -> fail(failed.cause()))
@@ -81,33 +89,70 @@ public final class ShardHost extends AbstractBehavior<Object> {
     }
 
     /**
-     * The main group gets all that is for no shard, and refuses what is foreign. A shard that does not run here is
-     * silent, as a node that is down, except that clients are told to ask elsewhere.
-     */
+     * The main group gets all that is for no shard, and refuses what is foreign. */
     private Behavior<Object> route(String group, RaftMessage message) {
         ActorRef<RaftMessage> shard = running.get(group);
         if (shard != null) {
             shard.tell(message);
         } else if (!declared.contains(group)) {
             main.tell(message);
-        } else if (message instanceof ClientRequest request) {
-            ClientReply.Reason reason = request instanceof ClientRequest.Subscribe
-                    ? ClientReply.Reason.BUSY
-                    : ClientReply.Reason.NOT_LEADER;
-            request.client().answer(new ClientReply.Rejected(request.request(), reason, Optional.empty()));
+        } else {
+            new AbsentShard(servers.shards(), group).answer(message);
         }
         return this;
     }
 
-    private Behavior<Object> onAssigned(Assignment shard) {
-        String name = ActorLog.SHARD + shard.group();
-        if (getContext().getChild(name).isEmpty()) {
-            getContext()
-                    .spawn(
-                            ShardSupervisor.create(
-                                    servers, shard, getContext().getSelf().narrow()),
-                            name);
+    private Behavior<Object> onCommitted(ShardMap map) {
+        if (!map.sharding().equals(followed.sharding()) || !map.members().equals(followed.members())) {
+            followed = map;
+            map.sharding().layouts().forEach(layout -> assign(map, layout));
         }
+        map.sharding().shards().forEach((group, shard) -> {
+            if (supervisors.containsKey(group)
+                    && !shard.isOn(servers.node().settings().nodeId())) {
+                map.leader(group).map(ShardSupervisor.Leave::new).ifPresent(supervisors.get(group)::tell);
+            }
+        });
+        return this;
+    }
+
+    /** A replica that the layout leaves out gets the order too, because it may be the leader. */
+    private void assign(ShardMap map, ShardLayout layout) {
+        Settings node = servers.node().settings();
+        for (int i = 0; i < layout.set().count(); i++) {
+            ActorRef<ShardSupervisor.Command> supervisor =
+                    supervisors.get(layout.set().group(i));
+            if (supervisor != null) {
+                supervisor.tell(new ShardSupervisor.Assign(Assignment.of(map, layout, i, node)));
+            } else if (layout.shards().get(i).isOn(node.nodeId())) {
+                supervise(Assignment.of(map, layout, i, node));
+            }
+        }
+    }
+
+    private Behavior<Object> supervise(Assignment shard) {
+        String name = ActorLog.SHARD + shard.group();
+        if (getContext().getChild(name).isPresent()) {
+            followed = ShardMap.EMPTY; // the one before has left and is about to end, so the next map must try again
+        } else {
+            supervisors.put(
+                    shard.group(),
+                    getContext()
+                            .spawn(
+                                    ShardSupervisor.create(
+                                            servers,
+                                            shard,
+                                            getContext().getSelf().narrow()),
+                                    name,
+                                    DispatcherSelector.blocking()));
+        }
+        return this;
+    }
+
+    /** The shard may have been sent back here while its folder was being deleted. */
+    private Behavior<Object> onLeft(ShardSupervisor.Left left) {
+        supervisors.remove(left.group());
+        followed = ShardMap.EMPTY;
         return this;
     }
 

@@ -2,14 +2,19 @@ package io.balsa.shard;
 
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.ShardReport;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.threads.ActorLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.actor.ActorInitializationException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -18,23 +23,40 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 
 /**
- * The parent of one shard's server. When the state machine fails on a command, it starts only this server again, with a
- * new machine; otherwise one command would end three nodes with all their shards. It does the same while the disk has
- * no room for the folder. Any other failure ends the node.
+ * The parent of one shard's server, and the only actor that creates or deletes its folder. When the state
+ * machine fails on a command, it starts only this server again, with a new machine; otherwise one command would
+ * end three nodes with all their shards. It does the same while the disk has no room for the folder. Any other
+ * failure ends the node.
  *
- * <p>It reports by messages, because Pekko keeps no order among more than four watched actors, and the simulator's runs
- * would then not be repeatable.
+ * <p>It reports by messages, because Pekko keeps no order among more than four watched actors, and the
+ * simulator's runs would then not be repeatable.
  */
-final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Start> {
+final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    private final TimerScheduler<Start> timers;
+    private final TimerScheduler<Command> timers;
     private final GroupServers servers;
-    private final Assignment shard;
+    private final String group;
     private final ActorRef<Report> host;
     private final Logger log;
+    private Assignment newest;
+    private Optional<ActorRef<RaftMessage>> server = Optional.empty();
+    private boolean leaving;
+    private boolean hasWarned;
 
-    record Start() {}
+    sealed interface Command {}
+
+    /** A committed layout says this about the shard. */
+    record Assign(Assignment shard) implements Command {}
+
+    /** The layout has the shard on other nodes, and its leader says this. */
+    record Leave(ShardReport leader) implements Command {}
+
+    private enum Retry implements Command {
+        START,
+        SAVE,
+        DELETE
+    }
 
     /** What has become of a shard's server. */
     sealed interface Report {}
@@ -43,60 +65,163 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Start> {
 
     record Paused(String group) implements Report {}
 
-    record Failed(Throwable cause) implements Report {}
+    /** The supervisor has deleted the folder, and ends. */
+    record Left(String group) implements Report {}
+
+    record Failed(ShardFailure cause) implements Report {}
 
     private ShardSupervisor(
-            ActorContext<Start> context,
-            TimerScheduler<Start> timers,
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
             GroupServers servers,
             Assignment shard,
             ActorRef<Report> host) {
         super(context);
         this.timers = timers;
         this.servers = servers;
-        this.shard = shard;
+        this.group = shard.group();
+        this.newest = shard;
         this.host = host;
         this.log = ActorLog.unlessOff(context.getLog(), context);
     }
 
-    static Behavior<Start> create(GroupServers servers, Assignment shard, ActorRef<Report> host) {
+    static Behavior<Command> create(GroupServers servers, Assignment shard, ActorRef<Report> host) {
         return Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new ShardSupervisor(context, timers, servers, shard, host).start()));
     }
 
     @Override
-    public Receive<Start> createReceive() {
+    public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Start.class, again -> start())
-                .onSignal(ChildFailed.class, this::onFailed)
+                .onMessageEquals(Retry.DELETE, this::delete)
+                .onMessage(Command.class, any -> leaving, any -> this)
+                .onMessageEquals(Retry.START, this::start)
+                .onMessageEquals(Retry.SAVE, this::save)
+                .onMessage(Assign.class, this::onAssign)
+                .onMessage(Leave.class, leave -> onLeave(leave.leader()))
+                .onSignal(Terminated.class, ended -> leaving, ended -> delete())
+                .onSignal(ChildFailed.class, failed -> onFailed(failed.getCause()))
                 .build();
     }
 
-    private Behavior<Start> start() {
-        ActorRef<RaftMessage> server =
-                getContext().spawn(servers.shard(shard), "server", servers.dispatcherOf(shard.group()));
-        getContext().watch(server);
-        host.tell(new Started(shard.group(), server));
+    private Optional<LocalShard> local() {
+        return Optional.ofNullable(servers.shards().running().get(group));
+    }
+
+    private Behavior<Command> start() {
+        try {
+            ShardFolder.Claim claim = servers.setUp(newest);
+            LocalShard local = new LocalShard(servers.shards(), claim.assignment());
+            server =
+                    Optional.of(getContext().spawn(servers.shard(claim, local), "server", servers.dispatcherOf(group)));
+            getContext().watch(server.get());
+            servers.shards().running().put(group, local);
+            host.tell(new Started(group, server.get()));
+            return save();
+        } catch (IOException failed) {
+            return onFailed(new StorageException("cannot set up the folder", failed));
+        } catch (RuntimeException failed) {
+            return onFailed(failed);
+        }
+    }
+
+    private Behavior<Command> onAssign(Assign assign) {
+        newest = assign.shard();
+        return save();
+    }
+
+    /** The server learns of an order only when it is on disk, because its greetings promise that. */
+    private Behavior<Command> save() {
+        try {
+            if (local().isPresent()) {
+                servers.stored().folder(group).update(newest).ifPresent(local().get()::onSaved);
+            }
+        } catch (StorageFullException full) {
+            timers.startSingleTimer(Retry.SAVE, PAUSE);
+        } catch (IOException failed) {
+            fail(new StorageException("cannot save where the shard is to be", failed));
+        } catch (RuntimeException failed) {
+            fail(failed);
+        }
         return this;
     }
 
-    private Behavior<Start> onFailed(ChildFailed failure) {
-        Throwable cause = failure.getCause();
+    private Behavior<Command> onLeave(ShardReport leader) {
+        if (local().filter(own -> isLeftBy(leader, own)).isPresent()) {
+            log.info(
+                    "The shard is on {} now, so this node deletes its folder",
+                    leader.order().nodes());
+            leaving = true;
+            server.ifPresent(getContext()::stop);
+            pause();
+        }
+        return this;
+    }
+
+    /**
+     * Whether the report proves that the shard does not count on this folder. The node gets a vote again only under
+     * an order that it has saved, and that would be newer than this one.
+     */
+    private boolean isLeftBy(ShardReport leader, LocalShard own) {
+        boolean isElsewhere = leader.carriedOut()
+                && !leader.order().nodes().contains(servers.node().settings().nodeId());
+        boolean isCurrent = leader.order().revision() >= own.order().revision();
+        return isElsewhere
+                && isCurrent
+                && own.lastReport()
+                        .filter(report -> hasHistoryOf(leader, report))
+                        .isPresent();
+    }
+
+    /** After a forced recovery, a folder of another history may have the only copy of some commands. */
+    private boolean hasHistoryOf(ShardReport leader, ShardReport own) {
+        boolean same = own.history() == 0 || own.history() == leader.history();
+        if (!same && !hasWarned) {
+            hasWarned = true;
+            log.warn(
+                    "The shard is on {}, but its folder here has another history, and stays; see shards.md",
+                    leader.order().nodes());
+        }
+        return same;
+    }
+
+    private Behavior<Command> delete() {
+        try {
+            servers.disks().delete(group);
+            host.tell(new Left(group));
+            return Behaviors.stopped();
+        } catch (IOException | UncheckedIOException failed) {
+            log.warn("The folder cannot be deleted yet, so the shard cannot come back here: {}", failed.toString());
+            timers.startSingleTimer(Retry.DELETE, Duration.ofMinutes(1));
+            return this;
+        }
+    }
+
+    private Behavior<Command> onFailed(Throwable cause) {
         Throwable own = cause instanceof ActorInitializationException ? cause.getCause() : cause;
+        pause();
         if (own instanceof PoisonCommandException poison) {
             startLater(poison.problem());
         } else if (own instanceof StorageException && own.getCause() instanceof StorageFullException) {
             startLater(own.getMessage());
         } else {
-            log.error("The shard has failed, and ends the node: {}", own.toString());
-            host.tell(new Failed(own));
+            fail(own);
         }
         return this;
     }
 
+    private void fail(Throwable cause) {
+        host.tell(new Failed(new ShardFailure(group, cause)));
+    }
+
+    private void pause() {
+        server = Optional.empty();
+        servers.shards().running().remove(group);
+        host.tell(new Paused(group));
+    }
+
     private void startLater(String reason) {
         log.warn("The shard starts again in {} s: {}", PAUSE.toSeconds(), reason);
-        host.tell(new Paused(shard.group()));
-        timers.startSingleTimer(new Start(), PAUSE);
+        timers.startSingleTimer(Retry.START, PAUSE);
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.cli.pod.KubernetesApi;
 import io.balsa.cli.pod.Patience;
 import io.balsa.cli.pod.Pod;
+import io.balsa.cli.pod.ShardStopRule;
 import io.balsa.cli.pod.ShrinkRule;
 import io.balsa.cli.pod.StatefulSet;
 import io.balsa.cli.pod.StopRule;
@@ -67,6 +68,7 @@ final class AwaitStopVerb extends Verb {
     private boolean inStatefulSet;
 
     private final Set<String> removed = new HashSet<>();
+    private final ShardStopRule shards = new ShardStopRule();
     private Optional<Held> announcement = Optional.empty();
     private long committedBefore = Long.MAX_VALUE;
     private long heldUpSince;
@@ -116,7 +118,18 @@ final class AwaitStopVerb extends Verb {
         int replicas = set.map(StatefulSet::replicas).orElse(0);
         StopRule rule = new StopRule(view.get(), Math.min(committedBefore, now), stopping, replicas);
         committedBefore = now;
-        return set.flatMap(found -> shrink(client, new ShrinkRule(rule, found))).orElseGet(() -> rule.judge(id));
+        return set.flatMap(found -> shrink(client, new ShrinkRule(rule, found)))
+                .orElseGet(() -> judgeAllGroups(client, rule));
+    }
+
+    private StopRule.Verdict judgeAllGroups(ClientMain client, StopRule main) {
+        try {
+            return main.view().hasShards()
+                    ? shards.judge(id, main, new MemberShards(client, main.view())::viewsOf)
+                    : main.judge(id);
+        } catch (Failure silent) {
+            return new StopRule.Verdict(StopRule.When.NOT_YET, "its shards are unknown: " + silent.getMessage());
+        }
     }
 
     private Optional<StopRule.Verdict> shrink(ClientMain client, ShrinkRule shrinking) {
@@ -131,7 +144,9 @@ final class AwaitStopVerb extends Verb {
     /** Returns whether the leader of the view has removed these members. */
     static boolean remove(ClientMain client, ClusterView view, List<String> members) {
         Members change = Members.removing(members.toArray(String[]::new));
-        return !members.isEmpty() && MemberVerbs.offer(client, view, change, "remove " + String.join(" ", members));
+        return !members.isEmpty()
+                && new MemberShards(client, view).drain(members)
+                && MemberVerbs.offer(client, view, change, "remove " + String.join(" ", members));
     }
 
     /** Returns the view of the cluster; empty when no node answers. */

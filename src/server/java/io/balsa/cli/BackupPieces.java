@@ -3,13 +3,17 @@ package io.balsa.cli;
 import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.cli.failure.Failure;
+import io.balsa.cli.offline.BackupSource;
 import io.balsa.cli.program.CleanupAtExit;
 import io.balsa.client.BackupDownload;
+import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.show.ClusterView;
+import io.balsa.show.ShardViews;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,14 +22,39 @@ import java.util.function.Supplier;
 
 /** The pieces of a running cluster's backup, for a verb that waits for each. */
 record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
+    static <T> T ofCluster(ClientMain client, boolean namesGroup, Function<Iterator<byte[]>, T> receiver) {
+        ClusterView view = LeaderWait.forAny(client);
+        if (view.hasShards() && !namesGroup) {
+            throw new BackupSource.HasShards(view.group(), view.shardGroups());
+        }
+        return pass(prepare(client.cluster().nodes(), view), receiver);
+    }
+
+    static <T> T ofGroup(ClientMain client, String group, Function<Iterator<byte[]>, T> receiver) {
+        ShardViews views =
+                new ShardViews(client.cluster().nodes(), client.cluster().view());
+        if (group.equals(views.main().group())) {
+            return ofCluster(client, true, receiver);
+        }
+        ShardStatus shard = await(views.list()).shards().stream()
+                .filter(one -> one.group().equals(group))
+                .findFirst()
+                .orElseThrow(() -> Failure.unavailable("no member knows " + group));
+        ClusterView view = LeaderWait.until(
+                client,
+                () -> await(views.view(shard)).orElseThrow(() -> Failure.unavailable("none of its nodes answers")),
+                ClusterView::isLed);
+        return pass(prepare(views.nodes().ofShard(group), view), receiver);
+    }
+
     /**
      * Passes the pieces to a receiver, and then lets the leader free its files, also when a signal ends this process:
      * the leader sends only a few backups at a time.
      *
      * @throws Failure when the backup cannot be completed
      */
-    static <T> T of(ClientMain client, Function<Iterator<byte[]>, T> receiver) {
-        BackupDownload download = prepare(client);
+    private static <T> T pass(BackupDownload download, Function<Iterator<byte[]>, T> receiver) {
+
         AtomicReference<T> result = new AtomicReference<>();
         CleanupAtExit.run(() -> {
             try {
@@ -37,8 +66,7 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         return result.get();
     }
 
-    private static BackupDownload prepare(ClientMain client) {
-        ClusterView view = LeaderWait.forAny(client);
+    private static BackupDownload prepare(NodeAdmin nodes, ClusterView view) {
         Supplier<Failure> noLeader = () ->
                 Failure.unavailable(view.whyNoLeader()).alsoHinting("without a leader, stop a node and add --data DIR");
         Optional<EntryId> newest = view.mostUpToDate().map(BackupPieces::lastEntry);
@@ -49,12 +77,12 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         try {
             if (lastCopy.isPresent()) {
                 return new BackupDownload(
-                        client.cluster().nodes(),
+                        nodes,
                         lastCopy.get().status().orElseThrow(),
                         lastCopy.get().address());
             }
             return new BackupDownload(
-                    client.cluster().nodes(),
+                    nodes,
                     view.leading().orElseThrow(noLeader),
                     view.leaderAddress().orElseThrow(noLeader));
         } catch (RefusedException | UnavailableException refused) {

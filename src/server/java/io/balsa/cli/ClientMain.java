@@ -10,6 +10,7 @@ import io.balsa.config.ClientConfig;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.Problem;
+import io.balsa.model.ShardSet;
 import io.balsa.platform.host.NameCache;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
@@ -88,6 +89,13 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     private String group;
 
     @Option(
+            names = "--shard",
+            scope = ScopeType.INHERIT,
+            paramLabel = "SET/KEY",
+            description = "In place of --group: the group of raft.shards that has this key.")
+    private String shardKey;
+
+    @Option(
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORM",
@@ -162,6 +170,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     @Override
     public Integer call() {
+        findShard();
         Prompt commands = Prompt.of(this);
         return terminalContext.terminal()
                 ? commands.run()
@@ -188,13 +197,37 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         return cluster;
     }
 
+    /** Returns the group of {@code --group} or {@code --shard}. */
+    Optional<String> namedGroup() {
+        return Optional.ofNullable(prompt.orElse(this).group);
+    }
+
+    /** Returns a message whose advice is for the same shard as this line. A prompt stays with its shard anyway. */
+    String advice(String text) {
+        return group != null && ShardSet.mayBeShard(group) ? ShardSet.adviceFor(group, text) : text;
+    }
+
+    /** Turns {@code --shard} into {@code --group}. Call it before the verb or the prompt runs. */
+    void findShard() {
+        if (shardKey == null) {
+            return;
+        }
+        requireSameCluster();
+        if (group != null) {
+            throw Failure.usage("--group and --shard both name a group", "leave one of them out");
+        }
+        try (Cluster main = terminalContext.opener().open(addresses())) {
+            group = ShardVerbs.groupOf(shardKey, main);
+        }
+    }
+
     /**
      * Checks a line before it is run.
      *
      * @throws Failure when it names another cluster than its prompt is connected to
      */
     void requireSameCluster() {
-        boolean another = endpoints != null || config != null || clusterId != null || group != null;
+        boolean another = endpoints != null || config != null || clusterId != null || group != null || shardKey != null;
         if (prompt.isPresent() && another) {
             throw Failure.usage(
                     "a prompt stays with its cluster: --endpoints, --config, --cluster and --group cannot be used here",
@@ -205,7 +238,13 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     @Override
     public <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver) {
         requireSameCluster();
-        return BackupPieces.of(this, receiver);
+        findShard();
+        return BackupPieces.ofCluster(this, namedGroup().isPresent(), receiver);
+    }
+
+    @Override
+    public <T> T downloadBackup(String ofGroup, Function<Iterator<byte[]>, T> receiver) {
+        return BackupPieces.ofGroup(this, ofGroup, receiver);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.balsa.show.diagnosis.Diagnosis;
 import io.balsa.show.diagnosis.DiagnosisCollector;
 import io.balsa.show.diagnosis.Finding;
 import io.balsa.show.diagnosis.ReaderChecks;
+import io.balsa.show.diagnosis.ShardChecks;
 import io.balsa.show.diagnosis.Thresholds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -41,6 +42,7 @@ final class ClusterVerbs {
             ReplicaVerbs.Verify.class,
             ReplicaVerbs.Refill.class,
             MemberVerbs.Member.class,
+            ShardVerbs.class,
             Leader.class,
             Replication.class);
 
@@ -151,7 +153,10 @@ final class ClusterVerbs {
             }
             DiagnosisCollector collector =
                     new DiagnosisCollector(questions, DiagnosisCollector.TIMEOUT, ProgramInfo::wallClockMillis);
-            return await(collector.examine(new TreeMap<>(members), new Thresholds(lag, sync, drift)));
+            ShardChecks shards = new ShardChecks(nodes, new Thresholds(lag, sync, drift), ProgramInfo::wallClockMillis);
+            return await(collector
+                    .examine(new TreeMap<>(members), shards.thresholds())
+                    .thenCompose(shards::addTo));
         }
 
         @Override

@@ -72,7 +72,10 @@ final class MemberVerbs {
             MembersChanged answer = last.answer();
             answer.refusal().ifPresent(why -> {
                 Failure refused = answer.reason()
-                        .map(reason -> new Failure(ClientExitCode.UNSAFE, reason, VERSIONS))
+                        .map(reason -> new Failure(
+                                ClientExitCode.UNSAFE,
+                                reason,
+                                why == MembersChanged.Refusal.SENSELESS ? "see shards.md" : VERSIONS))
                         .orElseGet(() -> new RefusedChange(last.before(), members).failure(why));
                 throw new AdminQuestion.ChangeMembers(members).mayBeMadeInPart(why)
                         ? RefusedChange.inPart(refused)
@@ -123,6 +126,9 @@ final class MemberVerbs {
             String full = checkedAddress(id, address);
             ClusterView view = change(client, Members.adding(Map.of(id, full)));
             client.print(joinConfig(view, id, full));
+            if (view.hasShards()) {
+                client.output().remark("add raft.shards as on the other nodes; once it runs: client.sh shard balance");
+            }
         }
     }
 
@@ -188,12 +194,7 @@ final class MemberVerbs {
             if (member == null && !mayBeMade) {
                 throw Failure.notAMember(old);
             } else if (id == null) {
-                boolean discovery =
-                        commit(client, Members.renewing(old)).discovery().orElse(false);
-                ClusterView after = viewAfterChange(client);
-                Answer file = joinConfig(after, old, member.address());
-                remarkIfLearner(client, after, old);
-                client.print(discovery ? onlyForScripts(file, member) : file);
+                renew(client, before, member);
             } else if (address == null) {
                 throw Failure.usage(
                         "the address of " + id + " is missing",
@@ -205,6 +206,24 @@ final class MemberVerbs {
                         change(client, new Members(add, promote, List.of(), List.of(old), List.of(), false));
                 remarkIfLearner(client, after, id);
                 client.print(MemberList.of(after));
+            }
+        }
+
+        /** The shards come first, because the main group's answer may not come while the node is down. */
+        private void renew(ClientMain client, ClusterView before, ClusterView.Node member) {
+            List<String> shardsLeft = new MemberShards(client, before).renew(old);
+            shardsLeft.forEach(group -> client.output().remark(old + " is not yet replaced in " + group));
+            boolean discovery =
+                    commit(client, Members.renewing(old)).discovery().orElse(false);
+            ClusterView after = viewAfterChange(client);
+            Answer file = joinConfig(after, old, member.address());
+            remarkIfLearner(client, after, old);
+            client.print(discovery ? onlyForScripts(file, member) : file);
+            if (!shardsLeft.isEmpty()) {
+                throw new Failure(
+                        ClientExitCode.OUTCOME_UNKNOWN,
+                        old + " is not yet replaced in " + String.join(", ", shardsLeft),
+                        "client.sh shard list shows whether they have a leader; repeating this is safe");
             }
         }
 

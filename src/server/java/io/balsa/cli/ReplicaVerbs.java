@@ -6,12 +6,20 @@ import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
+import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.Verification;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.show.Answer;
 import io.balsa.show.ReplicaAnswers;
+import io.balsa.show.ShardViews;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
@@ -46,9 +54,52 @@ final class ReplicaVerbs {
             if (client.format() == Answer.Format.TEXT) {
                 ReplicaAnswers.notCompared(result).ifPresent(client.output()::remark);
             }
+            List<Failure> failures = new ArrayList<>(result.isSound() ? List.of() : List.of(found(result)));
+            try {
+                if (client.namedGroup().isEmpty()) {
+                    verifyShards(client, failures);
+                }
+            } catch (Failure unknown) {
+                failures.add(unknown);
+            }
+            if (!failures.isEmpty()) {
+                throw Collections.max(
+                        failures, Comparator.comparing(failure -> failure.exitCode() == ClientExitCode.FOUND));
+            }
+        }
+
+        /** Verifies one shard after the other, so that a node digests only one at a time. */
+        private void verifyShards(ClientMain client, List<Failure> failures) {
+            ShardViews views =
+                    new ShardViews(client.cluster().nodes(), client.cluster().view());
+            for (ShardStatus shard : await(views.list()).shards()) {
+                try {
+                    client.output()
+                            .remark(shard.group() + ": "
+                                    + verify(views.replicas(
+                                            shard,
+                                            client.addresses()
+                                                    .config()
+                                                    .settings()
+                                                    .timeout())));
+                } catch (Failure failure) {
+                    String problem = shard.group() + ": " + failure.getMessage();
+                    client.output().remark(problem);
+                    failures.add(new Failure(
+                            failure.exitCode(), problem, ShardSet.adviceFor(shard.group(), failure.hint())));
+                }
+            }
+        }
+
+        private String verify(ReplicaAdmin shard) {
+            Verification result = awaitWork(shard.verify(wait));
             if (!result.isSound()) {
                 throw found(result);
             }
+            return "its replicas agree"
+                    + ReplicaAnswers.notCompared(result)
+                            .map(others -> "; " + others)
+                            .orElse("");
         }
 
         private static Failure found(Verification result) {

@@ -36,6 +36,7 @@ abstract class Verb implements Callable<Integer> {
     public final Integer call() {
         ClientMain client = (ClientMain) spec.root().userObject();
         client.requireSameCluster();
+        client.findShard();
         run(client);
         return exitCode();
     }

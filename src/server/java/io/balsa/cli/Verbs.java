@@ -188,8 +188,8 @@ final class Verbs {
 
     /** Prints why a verb failed and what to try next, in exactly two lines. Returns the exit code. */
     static int report(ClientMain client, Failure failure) {
-        client.output().remark("error: " + oneLine(failure.getMessage()));
-        client.output().remark("hint: " + oneLine(failure.hint()));
+        client.output().remark("error: " + client.advice(oneLine(failure.getMessage())));
+        client.output().remark("hint: " + client.advice(oneLine(failure.hint())));
         return failure.exitCode().code();
     }
 

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.Settings;
 import io.balsa.http.HttpServer.Setup;
 import io.balsa.http.access.HttpAddresses;
 import io.balsa.http.api.AdminRoutes;
@@ -15,6 +16,7 @@ import io.balsa.http.api.MachineRoutes;
 import io.balsa.http.api.PrefixRoutes;
 import io.balsa.http.api.ReaderRoutes;
 import io.balsa.http.handler.Gateway;
+import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.monitoring.DashboardRoutes;
 import io.balsa.http.monitoring.DiagnosisRoutes;
@@ -25,51 +27,102 @@ import io.balsa.http.monitoring.NodeMeters;
 import io.balsa.http.socket.ConnectionTable;
 import io.balsa.http.tunnel.TunnelRoutes;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.ShardMap;
+import io.balsa.shard.ShardHealth;
+import io.balsa.show.ShardTable;
 import io.balsa.tls.CredentialFiles;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Puts the routes of all subjects together, with the limits that they share. */
 final class AllRoutes {
-    private AllRoutes() {}
+    private final Setup setup;
+    private final Gateway main;
+    private final HttpAddresses httpAddresses;
+    private final ConnectionTable connections;
+    private final WaitingRequests waiting;
+    private final TunnelRoutes tunnels;
+    private final BodyLimit bodies;
 
-    /**
-     * @param connections while they are crowded, only {@link HealthRoutes} answer
-     */
-    static List<Route> of(
+    /** @param connections while they are crowded, only {@link HealthRoutes} answer */
+    AllRoutes(
             Setup setup,
-            Gateway gateway,
+            Gateway main,
             HttpAddresses httpAddresses,
             ConnectionTable connections,
             CredentialFiles files) {
         NodeConfig config = setup.config();
-        HttpSettings.Limits limits = config.http().limits();
+        this.setup = setup;
+        this.main = main;
+        this.httpAddresses = httpAddresses;
+        this.connections = connections;
+        this.waiting = new WaitingRequests(
+                config.http().limits().waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
+        this.tunnels = new TunnelRoutes(config, waiting, files);
+        this.bodies = new BodyLimit(2 * config.client().maxPendingBytes());
         NodeMeters meters = setup.listener().meters();
-        WaitingRequests waiting =
-                new WaitingRequests(limits.waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
         meters.waiting(waiting::count);
-        TunnelRoutes tunnels = new TunnelRoutes(gateway, config, setup.view(), waiting, files);
         meters.tunnels(tunnels::count);
-        meters.measures(setup.view().measures());
-        Stream<Route> ordinary = Stream.of(
-                        keyValues(setup, gateway, waiting),
-                        new CommandRoutes(gateway, setup.keyValues()).routes(),
+        meters.measures(setup.view().measures(), setup.shards());
+    }
+
+    /** Returns the routes of the main group and of the node. Call it once. */
+    List<Route> ofMain() {
+        Settings settings = setup.config().settings();
+        Stream<Route> ordinary = limited(Stream.of(
+                ofAnyGroup(main, setup.keyValues()),
+                aliases(setup, main),
+                new DashboardRoutes(settings, httpAddresses).routes(),
+                tunnels.routes(
+                        main, settings.group(), () -> setup.view().leader().isPresent()),
+                events(setup),
+                shardList()));
+        return Stream.concat(ordinary, probes(setup, main, connections)).toList();
+    }
+
+    /** Returns the routes of a shard, with new clients. The shard need not run on this node. */
+    List<Route> ofShard(ShardSet set, String group) {
+        Gateway gateway = main.ofShard(set, group);
+        return limited(Stream.of(
+                        ofAnyGroup(
+                                gateway, setup.shards().declared().keyValues().contains(set)),
+                        tunnels.routes(gateway, group, () -> setup.shards()
+                                .leaderOf(group)
+                                .isPresent())))
+                .toList();
+    }
+
+    private List<Route> ofAnyGroup(Gateway gateway, boolean keyValues) {
+        return Stream.of(
+                        keyValues(gateway, keyValues),
+                        new CommandRoutes(gateway, keyValues).routes(),
                         new MachineRoutes(gateway, waiting).routes(),
                         new ReaderRoutes(gateway, waiting).routes(),
                         new LockRoutes(gateway, waiting).routes(),
-                        aliases(setup, gateway),
-                        new ClusterRoutes(gateway, config.actorSystemConfig()).routes(),
-                        new DashboardRoutes(config.settings(), httpAddresses).routes(),
+                        new ClusterRoutes(gateway, setup.config().actorSystemConfig()).routes(),
                         new DiagnosisRoutes(gateway).routes(),
-                        new AdminRoutes(gateway, config.client().timeout()).routes(),
-                        new BackupRoutes(gateway).routes(),
-                        tunnels.routes(),
-                        events(setup))
+                        new AdminRoutes(gateway, setup.config().client().timeout()).routes(),
+                        new BackupRoutes(gateway).routes())
                 .flatMap(List::stream)
-                .map(new BodyLimit(2 * config.client().maxPendingBytes())::around)
-                .map(route -> route.unless(connections::isCrowded));
-        return Stream.concat(ordinary, probes(setup, gateway, connections)).toList();
+                .toList();
+    }
+
+    private List<Route> shardList() {
+        Route.Handler list = routed -> {
+            ShardMap map = setup.shards().map();
+            return CompletableFuture.completedFuture(
+                    Responses.json(ShardTable.of(map.list(0, map.sharding())).json()));
+        };
+        return setup.shards().declared().sets().isEmpty()
+                ? List.of()
+                : List.of(Route.get("/api/v1/shards", list).ignoringParameters());
+    }
+
+    private Stream<Route> limited(Stream<List<Route>> routes) {
+        return routes.flatMap(List::stream).map(bodies::around).map(route -> route.unless(connections::isCrowded));
     }
 
     private static List<Route> aliases(Setup setup, Gateway gateway) {
@@ -86,17 +139,19 @@ final class AllRoutes {
 
     private static Stream<Route> probes(Setup setup, Gateway gateway, ConnectionTable connections) {
         EventListener listener = setup.listener();
-        HealthRoutes health = new HealthRoutes(gateway, listener.health(), listener.meters(), setup.view());
+        ShardHealth shards =
+                new ShardHealth(setup.shards(), setup.config().http().readyMaxLag());
+        HealthRoutes health = new HealthRoutes(gateway, listener.health(), listener.meters(), setup.view(), shards);
         return health.routes(connections::isOverrun).stream();
     }
 
-    private static List<Route> keyValues(Setup setup, Gateway gateway, WaitingRequests waiting) {
+    private List<Route> keyValues(Gateway gateway, boolean served) {
         int maxValueBytes = setup.config().settings().limits().maxCommandBytes();
         return Stream.of(
                         new KeyValueRoutes(gateway, waiting, maxValueBytes).routes(),
                         new PrefixRoutes(gateway, waiting).routes())
                 .flatMap(List::stream)
-                .map(route -> setup.keyValues() ? route : route.forOtherMachine())
+                .map(route -> served ? route : route.forOtherMachine())
                 .toList();
     }
 }

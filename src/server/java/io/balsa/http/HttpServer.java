@@ -13,7 +13,6 @@ import io.balsa.config.Settings;
 import io.balsa.http.access.CrossOriginPolicy;
 import io.balsa.http.access.HttpAddresses;
 import io.balsa.http.handler.Gateway;
-import io.balsa.http.handler.Route;
 import io.balsa.http.monitoring.EventListener;
 import io.balsa.http.socket.ConnectionStage;
 import io.balsa.http.socket.ConnectionTable;
@@ -23,6 +22,8 @@ import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.role.NodeView;
+import io.balsa.shard.LocalShards;
+import io.balsa.shard.NodeShards;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.CredentialFiles;
 import java.net.InetSocketAddress;
@@ -68,7 +69,18 @@ public final class HttpServer {
      * @param listener must {@link EventListener#listen} before the node is started
      * @param keyValues whether the node's state machine is the built-in one, which alone knows keys and values
      */
-    public record Setup(NodeConfig config, NodeView view, EventListener listener, boolean keyValues) {}
+    public record Setup(
+            NodeConfig config, NodeView view, EventListener listener, boolean keyValues, LocalShards shards) {
+        /** The setup of a node without shards. */
+        public Setup(NodeConfig config, NodeView view, EventListener listener, boolean keyValues) {
+            this(
+                    config,
+                    view,
+                    listener,
+                    keyValues,
+                    new LocalShards(config.settings(), NodeShards.NONE, System::nanoTime));
+        }
+    }
 
     /** Published on the event stream of the actor system when the server listens at its address. */
     public record Started() {}
@@ -129,9 +141,10 @@ public final class HttpServer {
             ActorSystem<?> system, Setup setup, Gateway gateway, ConnectionTable connections) {
         HttpSettings http = setup.config().http();
         HttpAddresses httpAddresses = new HttpAddresses(setup.config(), gateway::members);
-        List<Route> routes =
-                AllRoutes.of(setup, gateway, httpAddresses, connections, CredentialFiles.of(system.classicSystem()));
-        Router router = new Router(system, setup, routes, httpAddresses::isOwn, connections::isOverrun);
+        AllRoutes routes =
+                new AllRoutes(setup, gateway, httpAddresses, connections, CredentialFiles.of(system.classicSystem()));
+        Router router =
+                new Router(system, setup, new GroupRoutes(setup, routes), httpAddresses::isOwn, connections::isOverrun);
         ConnectionStage stage = new ConnectionStage(
                 http.limits().idleTimeout(), new CrossOriginPolicy(httpAddresses).around(router::handle));
         return new HttpPort(system, http, connections)

@@ -45,6 +45,12 @@ final class RouteTable {
                 .add(route));
     }
 
+    List<Route> all() {
+        return byTemplate.values().stream()
+                .flatMap(resource -> resource.routes().stream())
+                .toList();
+    }
+
     List<Route> find(List<String> path) {
         List<Route> found = new ArrayList<>();
         for (Resource resource : byTemplate.values()) {

@@ -45,8 +45,7 @@ final class Router {
 
     private final ActorSystem<?> system;
     private final HttpServer.Setup setup;
-    private final List<Route> routes;
-    private final RouteTable table;
+    private final GroupRoutes groups;
     private final Authenticator authenticator;
     private final AuditLog audit = new AuditLog();
     private final Predicate<String> isOwnHost;
@@ -59,13 +58,12 @@ final class Router {
     Router(
             ActorSystem<?> system,
             HttpServer.Setup setup,
-            List<Route> routes,
+            GroupRoutes groups,
             Predicate<String> isOwnHost,
             BooleanSupplier overrun) {
         this.system = system;
         this.setup = setup;
-        this.routes = List.copyOf(routes);
-        this.table = new RouteTable(routes);
+        this.groups = groups;
         this.authenticator =
                 new Authenticator(setup.config().http().access(), CredentialFiles.of(system.classicSystem()));
         this.isOwnHost = isOwnHost;
@@ -74,19 +72,21 @@ final class Router {
 
     CompletionStage<HttpResponse> handle(HttpRequest request) {
         long begin = System.nanoTime();
-        List<String> path = RouteTable.segments(request);
-        List<Route> ofPath = table.find(path);
+        GroupRoutes.Found target = groups.find(request);
+        GroupRoutes.Group group = target.group();
+        List<Route> ofPath = group.table().find(target.path());
         String template = ofPath.isEmpty() ? UNKNOWN_PATH : inMetrics(ofPath.get(0), request);
-        List<Route> offered = path.equals(WHOLE_SERVER) ? routes : ofPath;
-        return answer(request, path, ofPath).handle((response, failure) -> {
+        List<Route> offered = target.path().equals(WHOLE_SERVER) ? group.table().all() : ofPath;
+        return answer(request, target, ofPath).handle((response, failure) -> {
             Optional<HttpProblem> problem = Optional.ofNullable(failure).map(HttpProblem::of);
             String outcome = problem.map(known -> known.type().code()).orElse("ok");
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
             setup.listener().meters().answered(request.method().value(), template, outcome, took);
-            HttpResponse answer = problem.map(known -> problemResponse(request, known, failure, allowed(offered)))
+            HttpResponse answer = problem.map(
+                            known -> problemResponse(request, known, failure, allowed(offered), group))
                     .orElseGet(
                             () -> isOptions(request) ? Responses.with(response, "Allow", allowed(offered)) : response);
-            return template.startsWith(KEYS) ? withGeneration(answer) : answer;
+            return template.startsWith(KEYS) ? withGeneration(answer, group) : answer;
         });
     }
 
@@ -94,9 +94,9 @@ final class Router {
      * Names the generation of the indexes in an answer. This node may lag behind the leader that has answered. A
      * watcher that sends the older generation back is told of a gap, which is safe.
      */
-    private HttpResponse withGeneration(HttpResponse answer) {
+    private static HttpResponse withGeneration(HttpResponse answer, GroupRoutes.Group group) {
         return Responses.with(
-                answer, "Raft-Generation", Long.toString(setup.view().generation()));
+                answer, "Raft-Generation", Long.toString(group.generation().getAsLong()));
     }
 
     /** Returns the name of a route in metrics. Requests that wait have another one, because their answers take long. */
@@ -104,7 +104,8 @@ final class Router {
         return WaitingRequests.mayWait(request) ? route.template() + "?wait" : route.template();
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request, List<String> path, List<Route> ofPath) {
+    private CompletionStage<HttpResponse> answer(HttpRequest request, GroupRoutes.Found target, List<Route> ofPath) {
+        List<String> path = target.path();
         String method = method(request);
         Optional<Route> found =
                 ofPath.stream().filter(route -> route.method().equals(method)).findFirst();
@@ -116,10 +117,11 @@ final class Router {
             if (found.isEmpty() && isOptions(request) && (!ofPath.isEmpty() || path.equals(WHOLE_SERVER))) {
                 return CompletableFuture.completedFuture(Responses.empty(Responses.NO_CONTENT));
             }
-            Route route = found.orElseThrow(() -> unanswered("/" + String.join("/", path), ofPath));
+            Route route = found.orElseThrow(
+                    () -> target.problem().orElseGet(() -> unanswered("/" + String.join("/", path), ofPath)));
             Optional<CertificateIdentity> sender = admit(request, route);
             requireRoomForBody(request);
-            Map<String, String> words = table.words(route, path);
+            Map<String, String> words = target.group().table().words(route, path);
             RoutedRequest routed = new RoutedRequest(
                     request, words, system, setup.config().http().limits());
             return route.isForAdministrators() ? answerAudited(routed, route, sender) : answer(routed, route);
@@ -243,14 +245,15 @@ final class Router {
         return Stream.concat(methods, Stream.of("OPTIONS")).distinct().collect(Collectors.joining(", "));
     }
 
-    private HttpResponse problemResponse(HttpRequest request, HttpProblem problem, Throwable failure, String allowed) {
+    private static HttpResponse problemResponse(
+            HttpRequest request, HttpProblem problem, Throwable failure, String allowed, GroupRoutes.Group group) {
         if (problem.type() == ProblemType.INTERNAL) {
             LOG.error("{} {} was not answered", request.method().value(), request.getUri(), failure);
         }
         if (problem.type().isPassing() && EventRoutes.isStreamWanted(request)) {
             return EventRoutes.later(problem);
         }
-        HttpResponse response = problem.toResponse(setup.view().leader().map(id -> id.name()));
+        HttpResponse response = problem.toResponse(group.leader().get().map(id -> id.name()));
         return switch (problem.type()) {
             case METHOD_NOT_ALLOWED -> Responses.with(response, "Allow", allowed);
             case UNSUPPORTED_ENCODING -> Responses.with(response, "Accept-Encoding", "identity");

@@ -3,6 +3,7 @@ package io.balsa.launcher;
 import io.balsa.config.Settings;
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.shard.ShardFailure;
 import io.balsa.threads.QueuedLogger;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class FailureReport {
         }
         Optional<PoisonCommandException> poison = FailureHint.poisonIn(failure);
         NodeExitCode exitCode = NodeExitCode.after(failure);
-        Path folder = settings.dataDir().toAbsolutePath();
+        Path folder = ShardFailure.folderOf(failure, settings).toAbsolutePath();
         if (poison.isPresent()) {
             LOG.error(
                     "{} has stopped: {}",

@@ -9,8 +9,10 @@ import io.balsa.machine.NamedMachines;
 import io.balsa.machine.Stored;
 import io.balsa.machine.version.RecordedSchemas;
 import io.balsa.node.ConfiguredMachines;
+import io.balsa.node.ConfiguredShards;
 import io.balsa.node.MachineClass;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.shard.LocalShards;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.store.Engine;
@@ -32,6 +34,7 @@ final class NodeMachines {
     private final SortedMap<String, MachineClass> classes;
     private final NamedMachines all;
     private final MachineRecord record;
+    private final LocalShards shards;
 
     /** @throws io.balsa.config.BadConfigException when a machine cannot be created */
     NodeMachines(NodeConfig config, Path lib) {
@@ -40,6 +43,7 @@ final class NodeMachines {
         this.classes = configured.classes();
         String place = "into " + lib + ", where the node can read it";
         this.all = CoordinationMachines.beside(configured.create(Optional.empty(), ClassPath.loader(), place));
+        this.shards = new ConfiguredShards(config, place).orKeyValues();
         SortedMap<String, String> names = new TreeMap<>();
         classes.forEach((name, type) -> names.put(name, type.name()));
         this.record = new MachineRecord(config.settings(), names, HostedMachines.of(all));
@@ -49,6 +53,10 @@ final class NodeMachines {
     /** Returns the machines with those that Balsa adds. */
     NamedMachines all() {
         return all;
+    }
+
+    LocalShards shards() {
+        return shards;
     }
 
     /** Returns the classes by the names of their machines, without a main machine that is the key-value store. */

@@ -6,6 +6,7 @@ import io.balsa.config.NodeConfig;
 import io.balsa.node.Guardian;
 import io.balsa.node.UnwrittenAudit;
 import io.balsa.platform.host.ActorSystemStarter;
+import io.balsa.platform.host.GroupDispatchers;
 import io.balsa.platform.host.ListeningAddress;
 import io.balsa.platform.host.NetworkSettings;
 import io.balsa.protocol.Local;
@@ -87,7 +88,8 @@ final class NodeRuntime {
                         "pekko.jvm-exit-on-fatal-error", "off",
                         "pekko.jvm-shutdown-hooks", "off",
                         "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off"))
-                .withFallback(NetworkSettings.ofNode(config, http, ListeningAddress.TIMEOUT));
+                .withFallback(
+                        GroupDispatchers.addTo(NetworkSettings.ofNode(config, http, ListeningAddress.TIMEOUT), config));
     }
 
     private void addShutdownTasks(CoordinatedShutdown shutdown) {

@@ -10,7 +10,7 @@ import io.balsa.node.Guardian;
 import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
-import io.balsa.role.RaftNode;
+import io.balsa.shard.GroupServers;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.threads.QueuedLogger;
@@ -114,9 +114,9 @@ final class NodeStarter {
             disk.reserve();
             Environment environment = Environment.production(settings, disk, machines.all());
             Optional<HttpProvider.Prepared> http = config.http().enabled()
-                    ? Optional.of(new HttpServerProvider().prepare(config, environment))
+                    ? Optional.of(new HttpServerProvider().prepare(config, environment, machines.shards()))
                     : Optional.empty();
-            Behavior<RaftMessage> server = additions.apply(RaftNode.create(environment));
+            Behavior<RaftMessage> server = additions.apply(GroupServers.production(environment, machines.shards()));
             return NodeRuntime.run(new Guardian.Setup(config, server, environment.view(), http));
         } catch (RemoteTransportException unreachable) {
             errors.accept("cannot listen at %s: %s. Is %s running already, or does another program use the port?"

@@ -3,6 +3,7 @@ package io.balsa.show;
 import io.balsa.InternalApi;
 import io.balsa.client.Survey;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Replica;
@@ -157,6 +158,22 @@ public record ClusterView(
         return nodes.values().stream().filter(node -> node.status().isPresent()).toList();
     }
 
+    /** Whether this is the main group of a cluster with shards. */
+    public boolean hasShards() {
+        return !shardSets().isEmpty();
+    }
+
+    public List<ShardSet> shardSets() {
+        return statuses().stream()
+                .flatMap(status -> status.shards().stream())
+                .distinct()
+                .toList();
+    }
+
+    public List<String> shardGroups() {
+        return shardSets().stream().flatMap(set -> set.groups().stream()).toList();
+    }
+
     /** Returns the answers of the members. */
     public List<Status> statuses() {
         return nodes.values().stream().flatMap(node -> node.status().stream()).toList();
@@ -195,6 +212,9 @@ public record ClusterView(
         json.put("voters", voters());
         json.put("nodes", nodes.values().stream().map(ClusterView::fields).toList());
         json.put("formatLevel", formatLevel());
+        if (hasShards()) {
+            json.put("shards", shardGroups().size());
+        }
         TextTable table = new TextTable(HEADINGS);
         nodes.values().forEach(node -> table.row(cells(node)));
         String title = "cluster " + cluster + "  group " + group + "  term " + term + "  leader "

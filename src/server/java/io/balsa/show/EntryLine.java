@@ -8,6 +8,7 @@ import io.balsa.model.Entries;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
+import io.balsa.model.Sharding;
 import io.balsa.model.UnknownEntryException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +87,7 @@ public record EntryLine(
                 + (decisions.restored() ? ", restored" : "")
                 + (skipped.isEmpty() ? "" : ", skips " + skipped)
                 + (decisions.versions().isEmpty() ? "" : ", versions " + decisions.versions())
-                + (decisions.layouts().isEmpty() ? "" : ", shards " + decisions.layouts());
+                + shards(decisions.sharding());
     }
 
     private static String words(DiskQuota quota) {
@@ -191,5 +192,10 @@ public record EntryLine(
     private static EntryLine command(LogEntry entry, byte[] bytes, boolean committed) {
         CommandText text = CommandText.of(bytes);
         return new EntryLine(entry, "command", text.operation(), text.text(), text.binary(), committed);
+    }
+
+    private static String shards(Sharding sharding) {
+        return (sharding.layouts().isEmpty() ? "" : ", shards " + sharding.layouts())
+                + sharding.order().map(order -> ", to be on " + order.nodes()).orElse("");
     }
 }

@@ -11,6 +11,8 @@ import io.balsa.monitor.Health;
 import io.balsa.monitor.RaftEventCounts;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.shard.LocalShards;
+import io.balsa.shard.ShardHealth;
 import io.balsa.threads.TimerThread;
 import io.balsa.trace.RaftEvent;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationContext;
@@ -137,6 +140,14 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         return raft.internals().view().measures();
     }
 
+    LocalShards shards() {
+        return raft.internals().shards();
+    }
+
+    private ShardHealth shardHealth() {
+        return new ShardHealth(shards(), config.http().readyMaxLag());
+    }
+
     boolean isDiskFull() {
         return health.isFull();
     }
@@ -160,7 +171,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         return nodes().status(address);
     }
 
-    private NodeAdmin nodes() {
+    NodeAdmin nodes() {
         return raft.connection().runtime().direct().admin().nodes();
     }
 
@@ -178,7 +189,10 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     }
 
     private List<Health.Check> readiness(Status now) {
-        return health.readiness(now, sources()).toCompletableFuture().join();
+        List<Health.Check> ofMain =
+                health.readiness(now, sources()).toCompletableFuture().join();
+        return Stream.concat(ofMain.stream(), shardHealth().readiness().stream())
+                .toList();
     }
 
     private Health.Sources sources() {
@@ -199,6 +213,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     private HealthReport report(Status now) {
         List<Health.Check> checks = new ArrayList<>(readiness(now));
         checks.add(Health.alarms(now));
+        checks.addAll(shardHealth().health());
         checks.add(health.progress(now, System.nanoTime()));
         List<String> problems = checks.stream()
                 .filter(check -> !check.ok())

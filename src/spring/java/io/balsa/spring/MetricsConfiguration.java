@@ -32,7 +32,8 @@ final class MetricsConfiguration {
     static class Prometheus {
         @Bean
         SmartInitializingSingleton balsaHistograms(ApplicationNode node, ObjectProvider<PrometheusRegistry> registry) {
-            return () -> registry.ifUnique(own -> new HistogramExporter(node.target(), own).register(node.measures()));
+            return () -> registry.ifUnique(own ->
+                    new HistogramExporter(node.target(), own).register(node.measures(), node.shards()::measures));
         }
     }
 }

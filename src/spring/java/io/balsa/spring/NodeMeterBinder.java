@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.monitor.RaftMeters;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.shard.ShardMeters;
 import io.balsa.threads.OwnThreads;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -31,11 +32,13 @@ final class NodeMeterBinder implements MeterBinder, AutoCloseable {
                 "cluster", node.target().cluster(), "group", node.target().group());
         RaftMeters meters = new RaftMeters(registry, tags, node.events(), node::isDiskFull);
         meters.measures(node.measures());
-        update(meters);
-        Future<?> unused = timer.scheduleWithFixedDelay(() -> update(meters), 1, 1, TimeUnit.SECONDS);
+        ShardMeters ofShards = new ShardMeters(node.shards(), registry);
+        update(meters, ofShards);
+        Future<?> unused = timer.scheduleWithFixedDelay(() -> update(meters, ofShards), 1, 1, TimeUnit.SECONDS);
     }
 
-    private void update(RaftMeters meters) {
+    private void update(RaftMeters meters, ShardMeters ofShards) {
+        ofShards.update(node.nodes()).toCompletableFuture().join();
         Optional<Status> status = node.status();
         status.ifPresentOrElse(meters::show, meters::showNothing);
     }

@@ -4,10 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.cli.local.NodeCommandLine;
-import io.balsa.config.NodeConfig;
 import io.balsa.kv.KeyValueMachine;
-import io.balsa.model.ShardSet;
-import io.balsa.shard.NodeShards;
 import io.balsa.sim.cost.NoState;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,7 +17,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -72,10 +68,11 @@ final class InsideNode {
         if (count < 0) {
             return Raft.start(config, Boolean.getBoolean(WITH_BANKS) ? Banks.beside(new NoState()) : new NoState());
         }
-        NodeShards shards = count == 0
-                ? NodeShards.NONE
-                : new NodeShards(Map.of(new ShardSet(ShardedLoad.SET, count, 3), group -> new KeyValueMachine()), "");
-        return Raft.start(NodeConfig.of(config), new KeyValueMachine(), Optional.empty(), shards);
+        Config set = ConfigFactory.parseMap(Map.of("raft.shards." + ShardedLoad.SET + ".count", count));
+        return count == 0
+                ? Raft.start(config, new KeyValueMachine())
+                : Raft.start(
+                        set.withFallback(config), new KeyValueMachine(), Map.of(ShardedLoad.SET, KeyValueMachine::new));
     }
 
     private void carryOut(String line) {

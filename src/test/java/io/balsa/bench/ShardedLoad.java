@@ -8,7 +8,6 @@ import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.cli.local.NodeProcess;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
-import io.balsa.client.Shards;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +42,7 @@ final class ShardedLoad {
         Waiting.served(() -> cluster.connection().submit(ClientSource.put(0, 1)));
         this.groups = shards == 0
                 ? List.of(cluster.connection())
-                : Waiting.served(() -> Shards.open(cluster.connection(), SET)).all();
+                : Waiting.served(() -> cluster.connection().shards(SET)).all();
     }
 
     String name() {

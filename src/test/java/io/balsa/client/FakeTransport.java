@@ -7,6 +7,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.schedule.FakeLeader;
@@ -118,6 +119,11 @@ public final class FakeTransport implements Transport {
 
     @Override
     public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Transport forShard(Target shard, RequestQueue queue) {
         throw new UnsupportedOperationException();
     }
 }

@@ -157,12 +157,13 @@ final class OpenApiTest {
                 "raft.http.courtesy", "on")));
         HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
         Gateway unasked = new Gateway(null, null, config, Runnable::run);
-        return AllRoutes.of(
-                setup,
-                unasked,
-                new HttpAddresses(config, unasked::members),
-                new ConnectionTable(1, 1, 1),
-                new CredentialFiles(config.actorSystemConfig()));
+        return new AllRoutes(
+                        setup,
+                        unasked,
+                        new HttpAddresses(config, unasked::members),
+                        new ConnectionTable(1, 1, 1),
+                        new CredentialFiles(config.actorSystemConfig()))
+                .ofMain();
     }
 
     static JsonNode description() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -29,7 +30,10 @@ final class ShardLayoutTest {
 
     @Test
     void layoutsSurviveTheirEntry() {
-        Decisions decisions = Decisions.NONE.placing(layout("accounts", 99)).placing(layout("orders", 1));
+        Decisions decisions = Decisions.NONE.with(new Sharding(
+                List.of(layout("accounts", 99), layout("orders", 1)),
+                List.of(NodeId.of("drained")),
+                Optional.of(new ShardOrder(7, List.of(NodeId.of("n1"))))));
         Payload change = new Payload.Reconfigure(
                 Configuration.NONE.atFormatLevel(FormatLevel.FIFTH).with(decisions));
 
@@ -43,7 +47,7 @@ final class ShardLayoutTest {
         ShardLayout layout = layout("accounts", 2);
 
         Decisions later = Decisions.NONE
-                .placing(layout)
+                .with(Sharding.NONE.placing(layout))
                 .withQuota(1)
                 .withDiskQuota(DiskQuota.NONE)
                 .playing("bank", 2)
@@ -51,15 +55,17 @@ final class ShardLayoutTest {
                 .inGeneration(3)
                 .skipping(4);
 
-        assertThat(later.layout("accounts")).contains(layout);
+        assertThat(later.sharding().layout("accounts")).contains(layout);
     }
 
     private static ShardLayout layout(String name, int count) {
-        SortedMap<NodeId, ShardLayout.Founder> founders = new TreeMap<>();
-        IntStream.range(0, 5)
-                .forEach(n -> founders.put(NodeId.of("n".repeat(63) + n), new ShardLayout.Founder("host:" + n, -n)));
+        SortedMap<NodeId, Long> founders = new TreeMap<>();
+        IntStream.range(0, 5).forEach(n -> founders.put(NodeId.of("n".repeat(63) + n), (long) -n));
         List<NodeId> nodes =
                 founders.keySet().stream().sorted(Comparator.reverseOrder()).toList();
-        return new ShardLayout(new ShardSet(name, count, 5), Collections.nCopies(count, nodes), founders);
+        ShardOrder order = new ShardOrder(3, nodes);
+        ShardLayout.Shard shard =
+                new ShardLayout.Shard(order, order.followedBy(List.copyOf(founders.keySet())), count > 1, nodes);
+        return new ShardLayout(new ShardSet(name, count, 5), Collections.nCopies(count, shard), founders);
     }
 }

@@ -19,8 +19,10 @@ final class AdminQuestionTest {
     private static final AdminQuestion SKIP = new AdminQuestion.Skip(5);
     private static final AdminQuestion TRANSFER = new AdminQuestion.Transfer(Optional.empty());
     private static final AdminQuestion MEMBERS = new AdminQuestion.ChangeMembers(Members.removing("n1", "n2"));
+    private static final AdminQuestion MOVE = new AdminQuestion.MoveShards(List.of("n1"), List.of("n2"), true);
+    private static final AdminQuestion OF_SHARD = new AdminQuestion.OfGroup("accounts-7", SKIP);
     private static final List<AdminQuestion> ALL = Stream.concat(
-                    Arrays.stream(Plain.values()), Stream.of(LOG, BACKUP, SKIP, TRANSFER, MEMBERS))
+                    Arrays.stream(Plain.values()), Stream.of(LOG, BACKUP, SKIP, TRANSFER, MEMBERS, MOVE, OF_SHARD))
             .toList();
 
     @Test
@@ -32,6 +34,7 @@ final class AdminQuestionTest {
     @Test
     void everyMessageForANodeHasOneQuestion() {
         assertThat(ALL)
+                .filteredOn(question -> !question.equals(OF_SHARD))
                 .<Class<?>>extracting(question ->
                         AdminRequest.of(question, new Target("c", "g"), 1, null).getClass())
                 .containsExactlyInAnyOrder(AdminRequest.class.getPermittedSubclasses());
@@ -47,6 +50,16 @@ final class AdminQuestionTest {
     }
 
     @Test
+    void aQuestionGoesToOneShardAndNoFurther() {
+        ByteWriter nested = new ByteWriter();
+        new AdminQuestion.OfGroup("orders-1", OF_SHARD).write(nested);
+
+        assertThat(read(nested)).isEmpty();
+        assertThat(AdminRequest.of(OF_SHARD, new Target("c", "g"), 1, null))
+                .isEqualTo(new AdminRequest.Skip(new Target("c", "accounts-7"), 1, null, 5));
+    }
+
+    @Test
     void theQuestionOfALaterVersionIsUnknown() {
         assertThat(read(new ByteWriter().text("LATER").number(1))).isEmpty();
     }
@@ -55,14 +68,14 @@ final class AdminQuestionTest {
     void onlyQuestionsThatShowSomethingNeedNoAdministrator() {
         assertThat(ALL)
                 .filteredOn(question -> !question.isPrivileged())
-                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, LOG);
+                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, Plain.SHARDS, LOG);
     }
 
     @Test
     void changesAreNeitherRepeatedNorReportedAsNotDone() {
         assertThat(ALL)
                 .filteredOn(AdminQuestion::isRepeatable)
-                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, LOG, BACKUP);
+                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, Plain.SHARDS, LOG, BACKUP);
     }
 
     private static Optional<AdminQuestion> read(ByteWriter written) {

@@ -34,6 +34,7 @@ final class GrowingMessagesTest {
             "Hello.replica.digests.leftOut",
             "Hello.replica.machines",
             "Hello.replica.shards",
+            "Hello.replica.revision",
             "Hello.standing",
             "Hello.stamp",
             "AdminReply$MembersChanged.reason",

@@ -8,12 +8,14 @@ import io.balsa.model.HistoryTag;
 import io.balsa.model.Lineage;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
+import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
+import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.protocol.reply.StoreStatus;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +26,25 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** One message of each kind that crosses the wire, with references to actors of one system. */
 final class SampleMessages {
-    private static final Hello.DeclaredShards SHARDS =
-            new Hello.DeclaredShards(List.of(new ShardSet("accounts", 12, 3)), "east", List.of("accounts"));
+    private static final List<NodeId> NODES = List.of(NodeId.of("n1"));
+    private static final ShardReport REPORT = new ShardReport(
+            "accounts-7",
+            NODES.get(0),
+            1,
+            2,
+            new ShardOrder(3, NODES),
+            true,
+            NODES,
+            NODES,
+            4,
+            5,
+            6,
+            7,
+            List.of("alarm"));
+    private static final Hello.DeclaredShards SHARDS = new Hello.DeclaredShards(
+            List.of(new ShardSet("accounts", 12, 3)), "east", List.of("accounts"), 1, 2, List.of(REPORT));
+    private static final ShardStatus SHARD = new ShardStatus(
+            "accounts-7", List.of("n1"), List.of("n2"), "moving", Optional.of("n1"), List.of("n2"), 1, List.of());
     private static final byte[] BYTES = {0, 1, -1, 127, -128};
     private static final byte[][] TWO = {BYTES, {}};
     private static final HistoryTag.Claim CLAIM = new HistoryTag.Claim(
@@ -145,7 +164,8 @@ final class SampleMessages {
                 List.of(),
                 DiskQuota.NONE,
                 Optional.of(List.of("queue")),
-                Optional.of(SHARDS));
+                Optional.of(SHARDS),
+                Optional.of(3L));
 
         return List.of(
                 new Hello(
@@ -161,7 +181,6 @@ final class SampleMessages {
                         Optional.of(new Hello.Stamp(-5, 900, 300, 600, 20, 170))),
                 new AdminRequest.Verify(TARGET, 1, probe()),
                 new AdminRequest.Skip(TARGET, 1, probe(), 9),
-                new AdminRequest.Refill(TARGET, 1, probe()),
                 new AdminReply.Begun(1, 9, Optional.of(AdminReply.Begun.Refusal.REFUSED), "why"));
     }
 
@@ -221,6 +240,10 @@ final class SampleMessages {
                 status(),
                 new AdminReply.LogPage(1, 1, 7, 5, BYTES),
                 new AdminReply.Transferred(1, 2, Optional.of(AdminReply.Transferred.Refusal.IN_VAIN)),
+                new AdminRequest.Refill(TARGET, 1, probe()),
+                new AdminRequest.ListShards(TARGET, 1, probe()),
+                new AdminRequest.MoveShards(TARGET, 1, probe(), List.of("n1"), List.of("n2"), true),
+                new AdminReply.ShardList(1, List.of(SHARD), List.of("n1"), true),
                 new AdminReply.Foreign(1, "c2", "g"));
     }
 

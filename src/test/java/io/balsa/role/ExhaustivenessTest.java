@@ -137,6 +137,8 @@ final class ExhaustivenessTest {
                 new AdminRequest.Verify(TARGET, 1, operator.getRef()),
                 new AdminRequest.Skip(TARGET, 1, operator.getRef(), 9),
                 new AdminRequest.Refill(TARGET, 1, operator.getRef()),
+                new AdminRequest.ListShards(TARGET, 1, operator.getRef()),
+                new AdminRequest.MoveShards(TARGET, 1, operator.getRef(), List.of(), List.of(), false),
                 new Local.Digested(Digests.NONE, 0),
                 Local.Blocked.NO_MORE,
                 new Local.SkippedCommandApplied(0, 0),

@@ -6,8 +6,14 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
+import io.balsa.model.Sharding;
+import io.balsa.protocol.ShardMap;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -22,25 +28,28 @@ final class GroupSettingsTest {
 
     private static Settings shard(Settings node, int sets, int shardsOnNode) {
         List<NodeId> nodes = Stream.of("n1", "n2", "n3").map(NodeId::of).toList();
-        Assignment shard = new Assignment(
-                new ShardSet("accounts", 100, 3), 7, nodes, List.of("a:1", "b:1", "c:1"), shardsOnNode, true);
-        return GroupSettings.ofShard(node, sets, shard, true);
+        ShardLayout layout = ShardLayout.founding(
+                new ShardSet("accounts", shardsOnNode, 3), Collections.nCopies(shardsOnNode, nodes), new TreeMap<>());
+        ShardMap map = new ShardMap(
+                Sharding.ofMain(Collections.nCopies(sets, layout), List.of()), true, Map.of(), 1, Map.of());
+        Assignment shard = Assignment.of(map, layout, 0, node);
+        return GroupSettings.ofShard(node, shard, true);
     }
 
     @Test
     void theMainGroupGetsAQuarterAndTheShardsShareTheRest() {
-        Settings node = node("quota = 400 MiB");
+        Settings node = node("store.memory = 400 MiB");
 
-        assertThat(GroupSettings.ofMain(node).replica().quotaBytes()).isEqualTo(100 * MIB);
-        assertThat(shard(node, 1, 6).replica().quotaBytes()).isEqualTo(50 * MIB);
-        assertThat(shard(node, 2, 6).replica().quotaBytes()).isEqualTo(25 * MIB);
+        assertThat(GroupSettings.ofMain(node).store().memoryBytes()).isEqualTo(100 * MIB);
+        assertThat(shard(node, 1, 6).store().memoryBytes()).isEqualTo(50 * MIB);
+        assertThat(shard(node, 2, 6).store().memoryBytes()).isEqualTo(25 * MIB);
     }
 
     @Test
     void theSmallestPartTakesTheLargestCommandAndNoLimitStaysNone() {
         Settings shard = shard(node("quota = off"), 1, 100);
 
-        assertThat(shard.replica().quotaBytes()).isZero();
+        assertThat(Sharding.quota(0, 0.01)).isZero();
         assertThat(List.of(shard.limits().maxPendingBytes(), shard.storage().maxUnsyncedBytes()))
                 .allMatch(bytes -> bytes > shard.limits().maxCommandBytes());
     }

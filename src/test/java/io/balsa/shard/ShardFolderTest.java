@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.StorageOptions;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,10 +27,17 @@ final class ShardFolderTest {
 
     private boolean founds(boolean namedByLayout) throws IOException {
         Assignment shard = new Assignment(
-                new ShardSet("accounts", 1, 3), 0, NODES, List.of("a:1", "b:1", "c:1"), 1, namedByLayout);
+                new ShardSet("accounts", 1, 3),
+                0,
+                Map.of(NODES.get(0), "a:1"),
+                new ShardOrder(0, NODES),
+                1,
+                namedByLayout);
         StorageOptions options =
                 new StorageOptions("test", shard.group(), NODES.get(0), true, 4096, 0, random::nextLong);
-        return new ShardFolder(shard.group(), own, main).setUp(shard, options);
+        return new ShardFolder(shard.group(), own, main)
+                .setUp(shard, true, options)
+                .founder();
     }
 
     @ParameterizedTest

@@ -2,10 +2,16 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardSet;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.sim.network.NetworkConditions;
 import io.balsa.sim.network.SimNetwork;
+import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.server.Tuning;
+import io.balsa.sim.shards.ShardOperator;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
 import java.time.Duration;
@@ -18,20 +24,25 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Shards are placed and founded under kills, power cuts and partitions, and then lose folders too. Each keeps one
- * history, and serves in the end if a majority of its folders is left. {@code -Dsim.shards=N} runs N seeds.
+ * Shards are placed and founded under kills, power cuts and partitions, and then lose folders or move. Each
+ * keeps one history, and serves in the end if a majority of its folders is left. {@code -Dsim.shards=N} runs N
+ * seeds.
  */
 @Tag("slow")
 final class ShardSeedsTest {
     private static final int FAULTS = 12;
     private static final NetworkConditions LOSSY = new NetworkConditions(
             0.02, 0.02, Duration.ofMillis(1), Duration.ofMillis(10), 0.01, Duration.ofMillis(200));
+
+    private static final Settings.Snapshots OFTEN =
+            new Settings.Snapshots(1024, 1, 1024, 20, 0, 0, 2, 256, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("sim.shards", 4));
@@ -41,6 +52,15 @@ final class ShardSeedsTest {
     @MethodSource("seeds")
     void eachShardKeepsOneHistory(long seed) {
         new Run(seed).play();
+    }
+
+    /**
+     * The operator changes plans at any moment, and asks for what must be refused. One node may lose its folders.
+     */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shardsComeToRestAfterMovesUnderFaults(long seed) {
+        new Run(seed, 1).move();
     }
 
     /** Such a shard may never begin, so this checks only that none begins twice. */
@@ -55,28 +75,34 @@ final class ShardSeedsTest {
 
     @Test
     void aSeedRepeatsItsRun() {
-        assertThat(new Run(0).play()).isEqualTo(new Run(0).play());
+        assertThat(new Run(4, 1).move()).isEqualTo(new Run(4, 1).move());
     }
 
     private static final class Run {
         private final SplittableRandom random;
         private final ShardSet set;
         private final ShardedCluster cluster;
+        private final ShardOperator operator;
         private final SimNetwork network;
         private final Map<String, Set<NodeId>> lost = new HashMap<>();
 
         Run(long seed) {
-            int size = 3 + (int) (seed % 4);
+            this(seed, 0);
+        }
+
+        Run(long seed, int spareNodes) {
+            int size = 3 + spareNodes + (int) (seed % 4);
             random = new SplittableRandom(seed);
-            set = new ShardSet("accounts", 6 - (int) (seed % 5), size >= 5 && seed % 3 == 0 ? 5 : 3);
-            cluster = new ShardedCluster(seed, size, set);
+            set = new ShardSet("accounts", 6 - (int) (seed % 5), size >= 5 + spareNodes && seed % 3 == 0 ? 5 : 3);
+            cluster = new ShardedCluster(
+                    seed, size, set, random.nextBoolean() ? Tuning.ORDINARY : Tuning.ORDINARY.withSnapshots(OFTEN));
+            operator = new ShardOperator(cluster);
             network = cluster.environment().network();
             network.use(LOSSY);
             set.groups().forEach(group -> lost.put(group, new TreeSet<>()));
         }
 
-        /** Returns the hash of all messages. */
-        long play() {
+        void play() {
             cluster.bootAll();
             disturb(ShardedNode::kill);
             cluster.found();
@@ -84,12 +110,46 @@ final class ShardSeedsTest {
             cluster.awaitServed(set.groups().stream()
                     .filter(group -> lost.get(group).size() <= set.replicas() / 2)
                     .toList());
+        }
+
+        /** Returns the hash of all messages. */
+        long move() {
+            cluster.found();
+            ShardedNode unlucky = any(cluster.nodes());
+            operator.drain(any(cluster.nodes()));
+            disturb(node -> loseFolders(unlucky), this::operate);
+            cluster.load(Duration.ofSeconds(2));
+            Stream.concat(Stream.of(SimEnvironment.GROUP), set.groups().stream())
+                    .forEach(group -> operator.replaceIfLost(group, unlucky));
+            operator.balance();
+            operator.awaitRest();
+            cluster.awaitServed(set.groups());
             return cluster.environment().runtime().traceHash().value();
         }
 
+        private void operate() {
+            List<String> one = List.of(any(cluster.nodes()).id().name());
+            List<String> all =
+                    cluster.nodes().stream().map(node -> node.id().name()).toList();
+            switch (random.nextInt(6)) {
+                case 0 -> operator.change(any(set.groups()), AdminRequest.Members.removing(one.get(0)));
+                case 1 -> operator.ask(SimEnvironment.GROUP, new AdminQuestion.MoveShards(all, List.of(), false));
+                case 2 -> operator.ask(SimEnvironment.GROUP, new AdminQuestion.MoveShards(List.of(), all, false));
+                default ->
+                    operator.ask(
+                            SimEnvironment.GROUP,
+                            new AdminQuestion.MoveShards(one, random.nextBoolean() ? all : List.of(), false));
+            }
+        }
+
         private void disturb(Consumer<ShardedNode> fault) {
+            disturb(fault, () -> {});
+        }
+
+        private void disturb(Consumer<ShardedNode> fault, Runnable beforeEach) {
             List<NodeId> all = cluster.nodes().stream().map(ShardedNode::id).toList();
             for (int i = 0; i < FAULTS; i++) {
+                beforeEach.run();
                 ShardedNode node = any(cluster.nodes());
                 switch (random.nextInt(6)) {
                     case 0 -> node.cutPower();

@@ -7,6 +7,7 @@ import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.shards.ShardOperator;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
 import io.balsa.storage.StorageException;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,7 @@ final class ShardsTest {
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
 
     private final ShardedCluster cluster = new ShardedCluster(1, 5, SET);
+    private final ShardOperator operator = new ShardOperator(cluster);
 
     private List<ShardedNode> foundFirstShard() {
         return cluster.found().replicas().get(0).stream().map(cluster::node).toList();
@@ -36,7 +40,10 @@ final class ShardsTest {
 
         assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.storedShards())
                 .hasSize(3)
-                .isEqualTo(layout.shardsOn(node.id()).stream().map(SET::group).toList()));
+                .isEqualTo(IntStream.range(0, SET.count())
+                        .filter(shard -> layout.shards().get(shard).isOn(node.id()))
+                        .mapToObj(SET::group)
+                        .toList()));
     }
 
     @Test
@@ -82,7 +89,7 @@ final class ShardsTest {
             node.folder(FIRST).full(true); // so that it cannot copy the shard from the others
             node.boot();
             cluster.load(LONG_ENOUGH);
-            cluster.replace(SimEnvironment.GROUP, node.id());
+            operator.replace(SimEnvironment.GROUP, node.id());
             cluster.load(LONG_ENOUGH);
         }
 
@@ -98,7 +105,7 @@ final class ShardsTest {
         Map<ShardedNode, Runnable> snapshots = new HashMap<>();
         for (ShardedNode node : cluster.nodes()) {
             node.declare("", SET).kill();
-            snapshots.put(node, node.snapshotOfVolume());
+            snapshots.put(node, node.snapshotOf(any -> true));
         }
         List<ShardedNode> replicas = foundFirstShard();
 
@@ -124,7 +131,7 @@ final class ShardsTest {
         cluster.bootAll();
         cluster.load(LONG_ENOUGH);
 
-        cluster.replace(FIRST, replicas.get(2).id());
+        operator.replace(FIRST, replicas.get(2).id());
         cluster.load(LONG_ENOUGH);
         replicas.get(0).kill();
 
@@ -134,13 +141,18 @@ final class ShardsTest {
     @Test
     void aNewMainGroupDoesNotPlaceShardsThatExist() {
         cluster.found();
+        operator.drain(cluster.nodes().get(0));
+        operator.awaitRest();
+        ShardLayout moved = cluster.nodes().get(0).layouts().get(0);
         cluster.nodes().forEach(node -> node.lose(SimEnvironment.GROUP::equals));
+        cluster.load(LONG_ENOUGH); // so that no message of the old main group is under way
 
         cluster.bootAll();
         cluster.load(LONG_ENOUGH);
 
         cluster.awaitServed(SET.groups());
-        assertThat(cluster.nodes()).allMatch(node -> node.layouts().isEmpty());
+        assertThat(cluster.nodes().get(0).layouts())
+                .containsExactly(new ShardLayout(SET, moved.shards(), new TreeMap<>()));
     }
 
     @Test
@@ -203,7 +215,7 @@ final class ShardsTest {
                 .hasSize(SET.count() - 1)
                 .doesNotContainKey(FIRST);
 
-        cluster.skipPoison(FIRST);
+        operator.skipPoison(FIRST);
         cluster.awaitServed(SET.groups());
     }
 
@@ -254,6 +266,6 @@ final class ShardsTest {
         node.folder(FIRST).failNext(SimDisk.Operation.FORCE);
         cluster.load(LONG_ENOUGH);
 
-        assertThat(node.failure()).containsInstanceOf(StorageException.class);
+        assertThat(node.failure().orElseThrow()).hasMessageContaining(FIRST).hasCauseInstanceOf(StorageException.class);
     }
 }

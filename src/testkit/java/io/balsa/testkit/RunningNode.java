@@ -98,7 +98,8 @@ final class RunningNode {
 
     /** Runs an action on the thread of the state machine. The action must not throw. */
     void betweenCommands(Runnable action) {
-        ActorRef<ApplierMessage> applier = actor(RaftNode.NAME + "/applier");
+        boolean hasShards = !raft.internals().shards().declared().sets().isEmpty();
+        ActorRef<ApplierMessage> applier = actor(RaftNode.NAME + (hasShards ? "/main/applier" : "/applier"));
         applier.tell(new Task(action));
     }
 

@@ -269,6 +269,9 @@ public final class RequestDispatcher {
     }
 
     private void onDenied(InFlightRequests.Attempt attempt, Optional<String> leader, long now) {
+        if (attempt.pending().isForAnyServer()) {
+            endpoints.replicaDenied(attempt.endpoint());
+        }
         attempt.pending().requireLeader();
         endpoints.leadershipDenied(attempt.endpoint(), leader, now);
     }

@@ -57,6 +57,7 @@ public abstract class Endpoint {
     private final String address;
     private boolean answering;
     private boolean foreign;
+    private boolean absent;
     private long heardAt = Long.MIN_VALUE;
     private boolean probed;
     private long probedAt;
@@ -151,6 +152,15 @@ public abstract class Endpoint {
     /** Records whether the server belongs to another cluster. It then gets no requests. */
     public void setForeign(boolean other) {
         foreign = other;
+    }
+
+    /** Records whether the node lacks the shard of this client. It then only tells where the shard is. */
+    public void setAbsent(boolean lacksShard) {
+        absent = lacksShard;
+    }
+
+    public boolean isAbsent() {
+        return absent;
     }
 
     public boolean isForeign() {

@@ -38,6 +38,7 @@ public final class Endpoints<E extends Endpoint> {
     private Optional<Endpoint> leader = Optional.empty();
     private long leaderTerm;
     private int redirects;
+    private boolean isOfShard;
 
     public Endpoints(Function<String, E> dial) {
         this.dial = dial;
@@ -54,6 +55,19 @@ public final class Endpoints<E extends Endpoint> {
                 learned.remove(address);
             }
         }
+    }
+
+    /**
+     * Notes that only some of the nodes have the group. Each is asked before it gets a query or a subscription.
+     */
+    public void searchReplicas() {
+        isOfShard = true;
+        known.values().forEach(endpoint -> endpoint.setAbsent(true));
+    }
+
+    /** Records that a server has refused what any replica would answer. A shard may have moved away from it. */
+    public void replicaDenied(Endpoint endpoint) {
+        endpoint.setAbsent(isOfShard);
     }
 
     /** Returns the server at an address, and remembers it. */
@@ -95,6 +109,9 @@ public final class Endpoints<E extends Endpoint> {
 
     /** Describes why there is no server to send a request to. */
     public String describeSilence(long now) {
+        if (all().stream().anyMatch(endpoint -> endpoint.isAbsent() && endpoint.answers(now))) {
+            return "no node that has the shard answers; client.sh shard list shows them";
+        }
         return "none of " + all()
                 + (onlyForeignAnswer(now) ? " belongs to the requested cluster and group" : " answers");
     }
@@ -109,7 +126,7 @@ public final class Endpoints<E extends Endpoint> {
         Optional<Endpoint> found = Optional.empty();
         for (Endpoint endpoint : known.values()) {
             boolean wantsAnother = found.isEmpty() || (!found.get().isLocal() && isLeader(found.get()));
-            if (wantsAnother && endpoint.answers(now)) {
+            if (wantsAnother && endpoint.answers(now) && !endpoint.isAbsent()) {
                 found = Optional.of(endpoint);
             }
         }

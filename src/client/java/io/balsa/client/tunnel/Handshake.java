@@ -67,7 +67,8 @@ final class Handshake {
                 "Upgrade: websocket",
                 "Sec-WebSocket-Version: " + WebSocket.VERSION,
                 "Sec-WebSocket-Protocol: " + WebSocket.PROTOCOL,
-                "Sec-WebSocket-Key: " + key,
+                "Sec-WebSocket-Key: " + key
+                        + (endpoint.shard().isEmpty() ? "" : "\r\n" + WebSocket.SHARD + ": " + endpoint.shard()),
                 token.map(secret -> "Authorization: Bearer " + secret + "\r\n\r\n")
                         .orElse("\r\n"));
     }

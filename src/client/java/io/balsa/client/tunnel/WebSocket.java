@@ -22,6 +22,9 @@ public final class WebSocket {
     /** The path of the tunnel on a node. */
     public static final String PATH = "/api/v1/tunnel";
 
+    /** The header that names a shard. The path stays the same, because proxies have a rule for it. */
+    public static final String SHARD = "Raft-Shard";
+
     /** The subprotocol. It changes only if an older client could no longer read the frames. */
     public static final String PROTOCOL = "balsa.1";
 

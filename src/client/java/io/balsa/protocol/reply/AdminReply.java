@@ -1,10 +1,12 @@
 package io.balsa.protocol.reply;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.ShardSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +66,12 @@ public sealed interface AdminReply {
             return replica.map(Replica::versions).orElse(List.of());
         }
 
+        /** The sets of shards that the log of this server has. */
+        @InternalApi
+        public List<ShardSet> shards() {
+            return replica.flatMap(Replica::shards).orElse(List.of());
+        }
+
         /** The state on disk of this server; empty when it has none. */
         public Optional<StoreStatus> store() {
             return replica.flatMap(Replica::store);
@@ -78,12 +86,13 @@ public sealed interface AdminReply {
      * @param quotaBytes its limit; 0 for none
      * @param sessions the number of open sessions
      * @param digests its newest digests
-     * @param agreedIndex the last index at which all digests that it compared with its own were the same; 0 for none
-     *     since its start
+     * @param agreedIndex the last index at which all digests that it compared with its own were the same; 0 for
+     *     none since its start
      * @param poisonIndex the index of the command that its machine fails on; 0 for none
      * @param refilling whether it waits for the leader's state
      * @param versions of its state machines that have versions
      * @param store its state on disk; missing when it has none
+     * @param shards the sets of its cluster; only in the main group, and missing when there is none
      */
     record Replica(
             long generation,
@@ -96,7 +105,45 @@ public sealed interface AdminReply {
             boolean refilling,
             List<Alarm> alarms,
             List<MachineVersion> versions,
-            Optional<StoreStatus> store) {}
+            Optional<StoreStatus> store,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> shards) {
+        @InternalApi
+        public Replica {}
+
+        /** The replica of a cluster without shards. */
+        public Replica(
+                long generation,
+                long usedBytes,
+                long quotaBytes,
+                int sessions,
+                Digests digests,
+                long agreedIndex,
+                long poisonIndex,
+                boolean refilling,
+                List<Alarm> alarms,
+                List<MachineVersion> versions,
+                Optional<StoreStatus> store) {
+            this(
+                    generation,
+                    usedBytes,
+                    quotaBytes,
+                    sessions,
+                    digests,
+                    agreedIndex,
+                    poisonIndex,
+                    refilling,
+                    alarms,
+                    versions,
+                    store,
+                    Optional.empty());
+        }
+
+        @InternalApi
+        @Override
+        public Optional<List<ShardSet>> shards() {
+            return shards;
+        }
+    }
 
     /**
      * The result of a {@link io.balsa.protocol.AdminRequest.Verify}, {@link io.balsa.protocol.AdminRequest.Skip} or
@@ -380,6 +427,13 @@ public sealed interface AdminReply {
             return new BackupPiece(request, new byte[0], false, Optional.of(reason));
         }
     }
+
+    /** The shards of a cluster.
+     * @param drained the members that get no shards
+     * @param changed whether the request has changed the plan, or would have. Such a plan is not committed yet */
+    @InternalApi
+    record ShardList(long request, List<ShardStatus> shards, List<String> drained, boolean changed)
+            implements AdminReply {}
 
     /** The request was meant for another cluster or group. */
     record Foreign(long request, String cluster, String group) implements AdminReply {}

@@ -15,7 +15,6 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.SessionList;
-import io.balsa.protocol.ShardAddresses;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.StorageException;
@@ -313,7 +312,7 @@ public final class StoreHost {
 
     /** See {@link Stored#queryInBackground}. */
     public Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] query) {
-        if (!inUse || SessionList.Query.isIn(query) || ShardAddresses.isQuery(query)) {
+        if (!inUse || SessionList.Query.isIn(query)) {
             return Optional.empty();
         }
         Optional<Stored> machine = machines.abilityFor(query, HostedMachine::stored);

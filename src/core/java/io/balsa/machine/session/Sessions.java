@@ -8,7 +8,6 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Invariant;
 import io.balsa.model.Payload;
 import io.balsa.protocol.SessionList;
-import io.balsa.protocol.ShardAddresses;
 import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.storage.SnapshotPart;
@@ -51,8 +50,6 @@ public final class Sessions {
     private long recentId;
 
     private Session recent = new Session(1, Payload.OpenSession.UNLIMITED, 0);
-
-    private Configuration appliedConfiguration = Configuration.NONE;
 
     /** Log time of the entry that is being applied, in ms. */
     private long now;
@@ -148,7 +145,6 @@ public final class Sessions {
 
     /** Uses the format level and the decisions of a configuration, from the entry that holds it on. */
     public void use(Configuration configuration) {
-        appliedConfiguration = configuration;
         limits.use(configuration);
     }
 
@@ -157,11 +153,8 @@ public final class Sessions {
         return limits.usage(refusesOpening);
     }
 
-    /** Answers a query: one for the sessions or the shards here, any other by the machine. */
+    /** Answers a query: an operator's for the sessions here, any other by the machine. */
     public byte[] query(byte[] query) {
-        if (ShardAddresses.isQuery(query)) {
-            return ShardAddresses.answer(query, appliedConfiguration);
-        }
         return SessionList.Query.isIn(query)
                 ? SessionListing.page(SessionList.Query.decode(query), table, holders, now)
                         .encode()

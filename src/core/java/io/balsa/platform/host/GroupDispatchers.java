@@ -2,6 +2,9 @@ package io.balsa.platform.host;
 
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
+import io.balsa.config.NodeConfig;
+import io.balsa.config.ShardSettings;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,8 +20,13 @@ public final class GroupDispatchers {
         return "balsa-groups." + group.replace('.', '_');
     }
 
-    /** Returns the configuration with a {@link #section} for each group. */
-    public static Config addTo(Config config, List<String> groups) {
+    /** Returns the configuration with a {@link #section} for each group of a node that has shards. */
+    public static Config addTo(Config config, NodeConfig node) {
+        List<String> groups = new ArrayList<>(ShardSettings.of(node).groups());
+        if (groups.isEmpty()) {
+            return config;
+        }
+        groups.add(node.settings().group());
         Config server = SharedThreads.above(config).withFallback(config).getConfig("raft");
         Config three = server.withOnlyPath("node-dispatcher")
                 .withFallback(server.withOnlyPath("journal-dispatcher"))

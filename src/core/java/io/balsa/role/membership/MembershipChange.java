@@ -78,6 +78,18 @@ public record MembershipChange(
         return new MembershipChange(Collections.emptySortedMap(), new TreeSet<>(Set.of(node)), none, none, none);
     }
 
+    static MembershipChange removing(NodeId node) {
+        SortedSet<NodeId> none = Collections.emptySortedSet();
+        return new MembershipChange(Collections.emptySortedMap(), none, none, new TreeSet<>(Set.of(node)), none);
+    }
+
+    /** The change that gives a learner a vote, and removes a voter. */
+    static MembershipChange swapping(NodeId learner, NodeId voter) {
+        SortedSet<NodeId> none = Collections.emptySortedSet();
+        return new MembershipChange(
+                Collections.emptySortedMap(), new TreeSet<>(Set.of(learner)), none, new TreeSet<>(Set.of(voter)), none);
+    }
+
     /** Returns the reason why the change is impossible with the present members; empty when it is possible. */
     public Optional<Refusal> refusal(Configuration now) {
         return refusal(now, server -> false);

@@ -16,6 +16,7 @@ import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.replication.Progress;
 import io.balsa.role.state.CompletedAdminRequests;
 import io.balsa.role.state.Node;
+import io.balsa.role.state.Replica;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -41,16 +41,14 @@ public final class Reconfiguration {
     private final Node node;
     private final Followers followers;
     private final LeaderLog log;
-    private final Function<NodeId, Optional<String>> objectionToJoining;
+    private final Replica.Upkeep upkeep;
     private Optional<PendingChange> pending = Optional.empty();
 
-    /** @param objectionToJoining returns why a server must not become a member or a voter */
-    public Reconfiguration(
-            Node node, Followers followers, LeaderLog log, Function<NodeId, Optional<String>> objectionToJoining) {
+    public Reconfiguration(Node node, Followers followers, LeaderLog log, Replica.Upkeep upkeep) {
         this.node = node;
         this.followers = followers;
         this.log = log;
-        this.objectionToJoining = objectionToJoining;
+        this.upkeep = upkeep;
     }
 
     /**
@@ -98,7 +96,9 @@ public final class Reconfiguration {
 
     private void begin(ChangeMembers request) {
         Optional<MembershipChange> change = MembershipChange.parse(request.members());
-        Optional<Refusal> refusal = change.map(this::refusal).orElse(Optional.of(Refusal.SENSELESS));
+        Optional<Refusal> refusal = change.map(this::refusal)
+                .orElse(Optional.of(Refusal.SENSELESS))
+                .or(() -> upkeep.objectionToChange(request.members()).map(reason -> Refusal.SENSELESS));
         if (refusal.isPresent()) {
             node.completedAdminRequests().refuse(request, answer(request, refusal));
         } else {
@@ -206,7 +206,7 @@ public final class Reconfiguration {
     private Optional<String> objection(MembershipChange change) {
         return Stream.of(change.add().keySet(), change.promote(), change.renew())
                 .flatMap(Set::stream)
-                .flatMap(peer -> objectionToJoining.apply(peer).stream())
+                .flatMap(peer -> upkeep.objectionToJoining(peer).stream())
                 .findFirst();
     }
 
@@ -292,7 +292,9 @@ public final class Reconfiguration {
     private MembersChanged answer(ChangeMembers request, Optional<Refusal> refusal) {
         Optional<String> reason = refusal.filter(Refusal.NOT_CAUGHT_UP::equals)
                 .flatMap(notCaughtUp -> MembershipChange.parse(request.members()))
-                .flatMap(this::objection);
+                .flatMap(this::objection)
+                .or(() -> refusal.filter(Refusal.SENSELESS::equals)
+                        .flatMap(senseless -> upkeep.objectionToChange(request.members())));
         Optional<Boolean> discovery = node.settings().membership().discovery().map(used -> true);
         return new MembersChanged(request.request(), node.log().configurationIndex(), refusal, reason, discovery);
     }

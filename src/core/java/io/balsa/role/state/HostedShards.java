@@ -2,27 +2,48 @@ package io.balsa.role.state;
 
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
-import io.balsa.model.ShardLayout;
+import io.balsa.model.ShardOrder;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.ShardMap;
+import io.balsa.protocol.ShardReport;
+import io.balsa.trace.RaftEvent;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.function.Consumer;
 
 /**
- * What a server of the main group and the shards in its process tell each other. The roles pass it on to the {@link
- * Replica} without reading it.
+ * What a server and a process with shards tell each other. The roles pass it on to the {@link Replica}. The
+ * server calls it on its own thread, so no method may block.
  *
- * @param declared empty in a node without shards, and in the server of a shard
+ * @param main present for the server of the main group
+ * @param shard present for the server of a shard
  */
 @InternalApi
-public record HostedShards(Optional<Hello.DeclaredShards> declared, Consumer<Committed> listener) {
-    public static final HostedShards NONE = new HostedShards(Optional.empty(), committed -> {});
+public record HostedShards(Optional<OfMain> main, Optional<OfShard> shard) {
+    public static final HostedShards NONE = new HostedShards(Optional.empty(), Optional.empty());
 
-    /**
-     * A layout is committed. A server reports each layout once after each of its starts.
-     *
-     * @param members the addresses of the main group's members
-     * @param storageId of this server's folder
-     */
-    public record Committed(ShardLayout layout, SortedMap<NodeId, String> members, long storageId) {}
+    /** The process, as the main group sees it. */
+    public interface OfMain {
+        Hello.DeclaredShards declared();
+
+        /** Called before each round of greetings. */
+        void show(ShardMap map);
+    }
+
+    /** The process, as a shard sees it. */
+    public interface OfShard {
+        /** The newest order that the folder has saved. No older one will delete the folder. */
+        ShardOrder order();
+
+        /** This shard's part of the node's quotas. */
+        double share();
+
+        /** The addresses of all nodes, as far as the main group knows them. */
+        Map<NodeId, String> addresses();
+
+        /** Called before each round of greetings. */
+        void report(ShardReport report);
+
+        /** Takes the events, because subscribers of the event stream would take them for those of the main group. */
+        void hear(RaftEvent event);
+    }
 }

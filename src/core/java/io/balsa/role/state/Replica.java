@@ -9,7 +9,10 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.AdminReply;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -50,7 +53,9 @@ public interface Replica {
     static boolean handles(AdminRequest request) {
         return request instanceof AdminRequest.Verify
                 || request instanceof AdminRequest.Skip
-                || request instanceof AdminRequest.Refill;
+                || request instanceof AdminRequest.Refill
+                || request instanceof AdminRequest.ListShards
+                || request instanceof AdminRequest.MoveShards;
     }
 
     /** Answers an operator while this server does not lead. */
@@ -120,8 +125,19 @@ public interface Replica {
         /** Returns why the peer must not become a member or a voter; empty if it may. */
         Optional<String> objectionToJoining(NodeId peer);
 
+        /** Returns why an operator must not make this change of members; empty if nothing here speaks against it. */
+        Optional<String> objectionToChange(AdminRequest.Members change);
+
+        /** Returns the members that this group is to move to; empty if it is to stay as it is. */
+        Optional<Destination> destination();
+
         AdminReply handle(AdminRequest request);
     }
+
+    /** The members that a group is to have, all of them voters.
+     * @param addresses of those that are no members yet, as far as they are known
+     * @param isPrepared whether the learner with this greeting may get a vote as soon as it has the log */
+    record Destination(List<NodeId> voters, Map<NodeId, String> addresses, Predicate<Hello> isPrepared) {}
 
     /** What the upkeep may ask of its leader. */
     interface Proposer {

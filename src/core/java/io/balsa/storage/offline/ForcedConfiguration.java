@@ -13,6 +13,7 @@ import io.balsa.model.Lineage;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.Sharding;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
@@ -95,15 +96,14 @@ public final class ForcedConfiguration {
                 .or(() -> storage.snapshot().map(file -> file.snapshot().members()));
     }
 
-    /** Returns the configuration to append after the newest one of the old log. */
+    /** Returns the configuration to append after the newest one of the old log. It may place shards anew. */
     private static Configuration following(Optional<Configuration> newest, Configuration wanted) {
         Configuration old = newest.orElse(Configuration.NONE);
         int level = Math.max(old.formatLevel(), wanted.formatLevel());
-        return wanted.atFormatLevel(level)
-                .with(
-                        level < FormatLevel.FOURTH
-                                ? Decisions.NONE
-                                : old.decisions().afterRestore());
+        Sharding placed = wanted.decisions().sharding();
+        Decisions kept =
+                placed.equals(Sharding.NONE) ? old.decisions() : old.decisions().with(placed);
+        return wanted.atFormatLevel(level).with(level < FormatLevel.FOURTH ? Decisions.NONE : kept.afterRestore());
     }
 
     /**

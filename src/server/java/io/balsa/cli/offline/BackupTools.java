@@ -26,6 +26,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import picocli.CommandLine.ArgGroup;
@@ -65,18 +66,34 @@ public final class BackupTools {
         @Override
         void run(Console console) {
             BackupFile to = BackupFile.toWrite(file);
-            BackupOutput.Source source = data == null ? writer -> download((BackupSource) console, writer) : this::copy;
-            Backup.Summary summary = BackupOutput.save(source, to, console.output());
-            if (to.type() != BackupFile.Type.STANDARD) {
-                console.print(answer(file, summary));
+            BackupSource cluster = (BackupSource) console;
+            try {
+                Backup.Summary summary = BackupOutput.save(
+                        data == null ? checked(cluster::downloadBackup) : this::copy, to, console.output());
+                remarkOnShards(summary, console);
+                if (to.type() != BackupFile.Type.STANDARD) {
+                    console.print(answer(file, summary));
+                }
+            } catch (BackupSource.HasShards groups) {
+                if (to.type() != BackupFile.Type.MISSING) {
+                    throw Failure.usage(
+                            groups.getMessage(),
+                            "name a path that does not exist yet, or save one group with --group NAME");
+                }
+                new BackupFolder(file, console)
+                        .save(groups, group -> checked(writer -> cluster.downloadBackup(group, writer)));
             }
+        }
+
+        private static BackupOutput.Source checked(BackupOutput.Source leader) {
+            return writer -> download(leader, writer);
         }
 
         /** The leader checks what it reads, and refuses a piece if its own data is damaged. */
         private static Backup.Summary download(
-                BackupSource cluster, Function<Iterator<byte[]>, Backup.Summary> writer) {
+                BackupOutput.Source leader, Function<Iterator<byte[]>, Backup.Summary> writer) {
             try {
-                return cluster.downloadBackup(writer);
+                return leader.send(writer);
             } catch (CorruptionException damage) {
                 throw new Failure(
                         ClientExitCode.UNAVAILABLE,
@@ -101,7 +118,14 @@ public final class BackupTools {
 
         @Override
         void run(Console console) {
-            console.print(answer(file, new BackupInput(file, console).check()));
+            Optional<BackupFolder> folder = BackupFolder.at(file, console);
+            if (folder.isPresent()) {
+                console.print(folder.get().answer(folder.get().check()));
+                return;
+            }
+            Backup.Summary summary = new BackupInput(file, console).check();
+            remarkOnShards(summary, console);
+            console.print(answer(file, summary));
         }
     }
 
@@ -149,10 +173,34 @@ public final class BackupTools {
 
         @Override
         void run(Console console) {
-            new BackupInput(file, console).use(data, (backup, summary) -> restore(backup, summary, console));
+            BackupFolder.at(file, console).ifPresentOrElse(this::restoreAll, () -> new BackupInput(file, console)
+                    .use(data, (backup, summary) -> restore(backup, summary, console)));
         }
 
-        private void restore(StoredBackup backup, Backup.Summary summary, Console console) {
+        /** No folder gets its name before all are complete. */
+        private void restoreAll(BackupFolder backups) {
+            Backup.Summary main = backups.check().get(0);
+            String mainGroup = main.head().group();
+            Map<String, Configuration> groups =
+                    RestoredLayout.groupsOf(self(), main, checkedMembers(backups.console(), main));
+            Map<String, DraftFolder> folders = new LinkedHashMap<>();
+            groups.keySet().forEach(group -> folders.put(group, DraftFolder.beside(data, self(), mainGroup, group)));
+            groups.forEach((group, members) -> new BackupInput(
+                            group.equals(mainGroup) ? backups.ofMain() : backups.ofShard(group), backups.console())
+                    .use(
+                            data,
+                            (backup, summary) -> ForcedConfiguration.restore(
+                                    backup, folders.get(group).disk(), options(group), members)));
+            folders.values().forEach(DraftFolder::publish);
+            backups.console().output().remark("when all nodes of the new cluster run: client.sh shard balance");
+            record Restored(String cluster, String node, Set<String> groups) {}
+            backups.console()
+                    .print(Answer.of(
+                            new Restored(clusterId, node, groups.keySet()),
+                            "restored " + String.join(", ", groups.keySet()) + " for " + node + " into " + data));
+        }
+
+        private Configuration checkedMembers(Console console, Backup.Summary summary) {
             requireNewClusterId(summary.head().cluster());
             NodeId self = self();
             Configuration members = members(console, summary).atFormatLevel(formatLevel(console));
@@ -160,10 +208,19 @@ public final class BackupTools {
                 throw usage(
                         node + " is not among the members " + members.members().keySet());
             }
-            StorageOptions options = new StorageOptions(
-                    clusterId, summary.head().group(), self, true, SEGMENT_BYTES, 0, new SecureRandom()::nextLong);
-            DraftFolder folder = DraftFolder.at(data, self, summary.head().group());
-            EntryId entry = ForcedConfiguration.restore(backup, folder.disk(), options, members);
+            return members;
+        }
+
+        private StorageOptions options(String group) {
+            return new StorageOptions(clusterId, group, self(), true, SEGMENT_BYTES, 0, new SecureRandom()::nextLong);
+        }
+
+        private void restore(StoredBackup backup, Backup.Summary summary, Console console) {
+            Configuration members = checkedMembers(console, summary);
+            remarkOnShards(summary, console);
+            DraftFolder folder = DraftFolder.at(data, self(), summary.head().group());
+            EntryId entry = ForcedConfiguration.restore(
+                    backup, folder.disk(), options(summary.head().group()), members);
             folder.publish();
             record Restored(String folder, String cluster, String node, long lastIndex, long term) {}
             console.print(Answer.of(
@@ -225,6 +282,14 @@ public final class BackupTools {
 
         private static Failure usage(String message) {
             return Failure.usage(message, "client.sh backup restore --help");
+        }
+    }
+
+    private static void remarkOnShards(Backup.Summary summary, Console console) {
+        if (!BackupFolder.shardingIn(summary).layouts().isEmpty()) {
+            console.output()
+                    .remark("warning: this is only the group " + summary.head().group()
+                            + ", without its shards; see shards.md");
         }
     }
 

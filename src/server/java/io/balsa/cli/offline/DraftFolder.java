@@ -40,6 +40,12 @@ final class DraftFolder {
         return folder;
     }
 
+    /** Returns the draft for a shard, beside the folder that {@link #at} gives to the main group. */
+    static DraftFolder beside(Path typed, NodeId node, String main, String group) {
+        Path whole = typed.toAbsolutePath().normalize();
+        return at(whole.endsWith(Path.of(node.name(), main)) ? whole.resolveSibling(group) : whole, node, group);
+    }
+
     Disk disk() {
         return new FileDisk(draft);
     }

@@ -5,6 +5,7 @@ import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
+import io.balsa.config.ShardSettings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
@@ -15,7 +16,6 @@ import io.balsa.storage.Disk;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.FolderCheck;
 import io.balsa.storage.offline.ForcedConfiguration;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -50,29 +50,44 @@ public final class Recover extends OfflineVerb {
 
     @Override
     void run(Console console) {
-        Path file = console.configuration().orElseThrow(() -> usage("the new configuration is missing"));
-        NodeConfig config = NodeConfig.load(file);
-        config.requirePeers();
+        NodeConfig config = configuration(console);
         Settings settings = config.settings();
         Disk disk = data.disk();
-        StorageOptions options = options(settings);
+        StorageOptions options;
+        Configuration wanted;
         Map<String, Object> json = new LinkedHashMap<>();
         TextTable table = new TextTable("WHAT", "FOUND");
         try (FolderCheck found = FolderCheck.of(disk)) {
+            // A shard begins again on this node alone. Its leader then adds the other nodes by itself.
+            boolean isShard =
+                    ShardSettings.of(config).groups().contains(found.identity().group());
+            options = options(settings, isShard ? found.identity().group() : settings.group());
+            wanted = isShard ? Configuration.of(Map.of(settings.nodeId(), settings.address())) : settings.bootstrap();
             requireUsable(found, options);
-            describe(found, settings.bootstrap(), json, table);
+            describe(found, wanted, json, table);
         }
         boolean writes = accepted && !dryRun;
         json.put("changed", writes);
         if (writes) {
-            Configuration members = settings.bootstrap().atFormatLevel(formatLevel(settings, console));
+            Configuration members = wanted.atFormatLevel(formatLevel(settings, console));
             EntryId entry = ForcedConfiguration.recover(disk, options, members);
             json.put("entry", entry.index());
             json.put("entryTerm", entry.term());
             table.row("done", "the new members are entry " + entry);
         }
         console.print(Answer.of(json, table));
-        if (!writes && !dryRun) {
+        requireConsent();
+    }
+
+    private static NodeConfig configuration(Console console) {
+        NodeConfig config =
+                NodeConfig.load(console.configuration().orElseThrow(() -> usage("the new configuration is missing")));
+        config.requirePeers();
+        return config;
+    }
+
+    private void requireConsent() {
+        if (!accepted && !dryRun) {
             throw new Failure(
                     ClientExitCode.UNSAFE,
                     "nothing was changed: this can lose commands that a majority had acknowledged",
@@ -90,10 +105,10 @@ public final class Recover extends OfflineVerb {
         return FormatLevel.FIRST;
     }
 
-    private static StorageOptions options(Settings settings) {
+    private static StorageOptions options(Settings settings, String group) {
         return new StorageOptions(
                 settings.clusterId(),
-                settings.group(),
+                group,
                 settings.nodeId(),
                 true,
                 settings.storage().segmentBytes(),

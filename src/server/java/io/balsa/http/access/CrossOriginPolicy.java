@@ -28,6 +28,7 @@ public record CrossOriginPolicy(HttpAddresses httpAddresses) {
             "/api/v1/kv",
             "/api/v1/locks",
             "/api/v1/sessions",
+            "/api/v1/shards",
             "/api/v1/events",
             "/api/v1/history",
             "/api/v1/directory",

@@ -39,12 +39,23 @@ public record BackupRoutes(Gateway gateway) {
     private CompletionStage<HttpResponse> backup(RoutedRequest routed) {
         return gateway.view()
                 .thenCompose(view -> gateway.ask(nodes -> {
+                    requireWhole(routed, view);
                     BackupDownload download = prepare(nodes, view);
                     if (routed.request().method().equals(HttpMethods.HEAD)) {
                         return CompletableFuture.completedFuture(response(Source.empty()));
                     }
                     return download.next().thenApply(first -> begin(routed, download, first));
                 }));
+    }
+
+    /** A job from before the shards must not go on as if it saved the whole cluster. */
+    private static void requireWhole(RoutedRequest routed, ClusterView view) {
+        if (view.hasShards() && !routed.request().getUri().path().startsWith("/groups/")) {
+            throw HttpProblem.of(
+                    ProblemType.CONFLICT,
+                    "this would leave the shards out: use client.sh backup save,"
+                            + " or /groups/NAME/api/v1/backup for each group");
+        }
     }
 
     /** Once the response has begun, the first write to a closed connection ends it, and Pekko logs no error. */

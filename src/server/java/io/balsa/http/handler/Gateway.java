@@ -18,6 +18,8 @@ import io.balsa.kv.KvCommand;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
@@ -56,6 +58,7 @@ public final class Gateway {
 
     private final Connection connection;
     private final Connection waiting;
+    private final NodeConfig config;
     private final Settings settings;
     private final ClientSettings client;
     private final Executor executor;
@@ -70,10 +73,18 @@ public final class Gateway {
     public Gateway(Connection connection, Connection waiting, NodeConfig config, Executor executor) {
         this.connection = connection;
         this.waiting = waiting;
+        this.config = config;
         this.settings = config.settings();
         this.client = config.client();
         this.executor = executor;
         settings.bootstrap().members().forEach((NodeId id, String address) -> members.put(id.name(), address));
+    }
+
+    /** Returns the access to a shard, through new clients below these. */
+    public Gateway ofShard(ShardSet set, String group) {
+        Target shard = new Target(settings.clusterId(), group);
+        return new Gateway(
+                connection.runtime().ofShard(shard, set), waiting.runtime().ofShard(shard, set), config, executor);
     }
 
     /** Submits a command. With a key it is applied once, however often it is sent. */

@@ -43,6 +43,7 @@ public final class DashboardRoutes {
             "list.mjs",
             "keys.mjs",
             "sessions.mjs",
+            "shards.mjs",
             "text.mjs",
             "trace.mjs",
             "ring.mjs",

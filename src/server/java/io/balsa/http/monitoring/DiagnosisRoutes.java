@@ -10,6 +10,7 @@ import io.balsa.show.diagnosis.Diagnosis;
 import io.balsa.show.diagnosis.DiagnosisCollector;
 import io.balsa.show.diagnosis.PortCheck;
 import io.balsa.show.diagnosis.ReaderChecks;
+import io.balsa.show.diagnosis.ShardChecks;
 import io.balsa.show.diagnosis.Thresholds;
 import java.util.List;
 import java.util.TreeMap;
@@ -58,6 +59,8 @@ public final class DiagnosisRoutes {
                 new DiagnosisCollector(questions, DiagnosisCollector.TIMEOUT, ProgramInfo::wallClockMillis, blocking);
         return gateway.membersSoon()
                 .thenCompose(members -> collector.examine(new TreeMap<>(members), Thresholds.DEFAULT))
+                .thenCompose(main -> gateway.ask(
+                        nodes -> new ShardChecks(nodes, Thresholds.DEFAULT, ProgramInfo::wallClockMillis).addTo(main)))
                 .thenCompose(diagnosis -> ReaderChecks.addTo(
                         diagnosis,
                         machine -> gateway.machine(machine).readers(false).list()));

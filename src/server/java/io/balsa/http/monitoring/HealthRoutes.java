@@ -10,6 +10,7 @@ import io.balsa.monitor.Health;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.NodeView;
+import io.balsa.shard.ShardHealth;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class HealthRoutes {
     private final Health health;
     private final NodeMeters meters;
     private final NodeView view;
+    private final ShardHealth shards;
 
     /** The question to the node that all requests for {@code /alive} share while it is open. */
     private CompletableFuture<HttpResponse> aliveAnswer = CompletableFuture.completedFuture(null);
@@ -48,11 +50,12 @@ public final class HealthRoutes {
             List<Health.Check> checks,
             List<Alarm> alarms) {}
 
-    public HealthRoutes(Gateway gateway, Health health, NodeMeters meters, NodeView view) {
+    public HealthRoutes(Gateway gateway, Health health, NodeMeters meters, NodeView view, ShardHealth shards) {
         this.gateway = gateway;
         this.health = health;
         this.meters = meters;
         this.view = view;
+        this.shards = shards;
     }
 
     /**
@@ -108,6 +111,7 @@ public final class HealthRoutes {
         checks.add(Health.alarms(own));
         checks.add(health.progress(own, System.nanoTime()));
         checks.add(cluster);
+        checks.addAll(shards.health());
         boolean healthy = status(checks) == Responses.OK;
         return Responses.json(
                 status(checks),
@@ -124,7 +128,9 @@ public final class HealthRoutes {
 
     private CompletionStage<List<Health.Check>> checks(Status status) {
         return gateway.ask(nodes ->
-                health.readiness(status, new Health.Sources(view.refusal(), view::appliedIndex, nodes::status)));
+                        health.readiness(status, new Health.Sources(view.refusal(), view::appliedIndex, nodes::status)))
+                .thenApply(ofMain -> Stream.concat(ofMain.stream(), shards.readiness().stream())
+                        .toList());
     }
 
     private static int status(List<Health.Check> checks) {
@@ -132,7 +138,8 @@ public final class HealthRoutes {
     }
 
     private CompletionStage<HttpResponse> metrics(RoutedRequest routed) {
-        return gateway.self()
+        return gateway.ask(meters::askShards)
+                .thenCompose(asked -> gateway.self())
                 .thenApply(status -> Responses.bytes(
                         Responses.OK, EXPOSITION, meters.scrape(status).getBytes(StandardCharsets.UTF_8)));
     }

@@ -1,12 +1,15 @@
 package io.balsa.http.monitoring;
 
 import io.balsa.InternalApi;
+import io.balsa.client.NodeAdmin;
 import io.balsa.measure.Measures;
 import io.balsa.monitor.HistogramExporter;
 import io.balsa.monitor.RaftEventCounts;
 import io.balsa.monitor.RaftMeters;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.shard.LocalShards;
+import io.balsa.shard.ShardMeters;
 import io.balsa.trace.RaftEvent;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
@@ -19,6 +22,8 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -41,6 +46,7 @@ public final class NodeMeters {
     private final RaftEventCounts events = new RaftEventCounts();
     private final RaftMeters raft;
     private final HistogramExporter histogramExporter;
+    private volatile Optional<ShardMeters> ofShards = Optional.empty();
 
     /**
      * Every metric has labels for the cluster and the group, because one Prometheus may have several.
@@ -85,9 +91,15 @@ public final class NodeMeters {
     }
 
     /** Registers the measurements that the node keeps itself. */
-    public void measures(Measures measures) {
-        histogramExporter.register(measures);
+    public void measures(Measures measures, LocalShards shards) {
+        histogramExporter.register(measures, shards::measures);
         raft.measures(measures);
+        ofShards = Optional.of(new ShardMeters(shards, registry));
+    }
+
+    /** Brings the metrics of the node's shards up to date, before a {@link #scrape}. */
+    CompletionStage<Void> askShards(NodeAdmin nodes) {
+        return ofShards.orElseThrow().update(nodes);
     }
 
     /** Registers the size of the requests that the node's client has accepted and not yet answered. */

@@ -176,7 +176,10 @@ final class TunnelRequests {
     private void askMember(Frame.Ask frame, Consumer<Frame> answer) {
         gateway.transport()
                 .ask(frame.address(), frame.question(), limited(frame.timeoutMillis(), LONGEST_ASK), outcome -> {
-                    if (!(frame.question() instanceof AdminQuestion.Backup backup) || backup.piece() == 0) {
+                    AdminQuestion asked = frame.question() instanceof AdminQuestion.OfGroup shard
+                            ? shard.question()
+                            : frame.question();
+                    if (!(asked instanceof AdminQuestion.Backup backup) || backup.piece() == 0) {
                         access.record(
                                 frame,
                                 outcome instanceof Outcome.Done<AdminReply> done

@@ -16,7 +16,6 @@ import io.balsa.http.handler.SharedBytes;
 import io.balsa.http.socket.ConnectionStage;
 import io.balsa.http.waiting.Turns;
 import io.balsa.http.waiting.WaitingRequests;
-import io.balsa.role.NodeView;
 import io.balsa.tls.CredentialFiles;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -40,19 +40,24 @@ public final class TunnelRoutes {
     private static final String VERSION = "Sec-WebSocket-Version";
     private static final String PROTOCOL = "Sec-WebSocket-Protocol";
 
-    private final Shared shared;
+    private final NodeConfig config;
+    private final SharedBytes pendingBytes;
+    private final SharedBytes waitingBytes;
+    private final TunnelBacklog backlog;
+    private final Semaphore subscriptions;
     private final WaitingRequests waiting;
     private final Authenticator authenticator;
     private final AuditLog audit = new AuditLog();
     private final AtomicInteger count = new AtomicInteger();
 
     /**
-     * What the tunnels of a node share.
+     * What the tunnels to one group share. The memory and the subscriptions are those of the whole node.
      *
      * @param pending the memory for requests without an answer
      * @param waiting the memory for queries that wait for a change
      * @param reads limits the queries under way, because the answer to each may be large
-     * @param watchReads does so for watches that cannot share an answer, so that a crowd of them delays no other read
+     * @param watchReads does so for watches that cannot share an answer, so that a crowd of them delays no other
+     *     read
      */
     record Shared(
             Gateway gateway,
@@ -66,28 +71,33 @@ public final class TunnelRoutes {
             SharedQueries watches,
             Semaphore subscriptions) {}
 
-    public TunnelRoutes(
-            Gateway gateway, NodeConfig config, NodeView view, WaitingRequests waiting, CredentialFiles files) {
+    public TunnelRoutes(NodeConfig config, WaitingRequests waiting, CredentialFiles files) {
         long bytes = config.client().maxPendingBytes();
-        TunnelBacklog backlog = new TunnelBacklog(bytes);
-        this.shared = new Shared(
-                gateway,
-                config,
-                new TunnelStates(config.settings(), () -> view.leader().isPresent()),
-                new SharedBytes(bytes),
-                new SharedBytes(bytes),
-                backlog,
-                new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
-                new Turns(WaitingRequests.readsAtOnce(bytes), backlog::isFull),
-                new SharedQueries((query, answer) ->
-                        gateway.waitingTransport().await(query, Consistency.LINEARIZABLE, SharedQueries.WAIT, answer)),
-                new Semaphore(config.settings().subscriptions().max()));
+        this.config = config;
+        this.pendingBytes = new SharedBytes(bytes);
+        this.waitingBytes = new SharedBytes(bytes);
+        this.backlog = new TunnelBacklog(bytes);
+        this.subscriptions = new Semaphore(config.settings().subscriptions().max());
         this.waiting = waiting;
         this.authenticator = new Authenticator(config.http().access(), files);
     }
 
-    public List<Route> routes() {
-        return List.of(Route.get(WebSocket.PATH, this::open));
+    /** Returns the route for the tunnels to one group. */
+    public List<Route> routes(Gateway gateway, String group, BooleanSupplier hasLeader) {
+        int readsAtOnce = WaitingRequests.readsAtOnce(config.client().maxPendingBytes());
+        Shared shared = new Shared(
+                gateway,
+                config,
+                new TunnelStates(config.settings(), group, hasLeader),
+                pendingBytes,
+                waitingBytes,
+                backlog,
+                new Turns(readsAtOnce, backlog::isFull),
+                new Turns(readsAtOnce, backlog::isFull),
+                new SharedQueries((query, answer) ->
+                        gateway.waitingTransport().await(query, Consistency.LINEARIZABLE, SharedQueries.WAIT, answer)),
+                subscriptions);
+        return List.of(Route.get(WebSocket.PATH, routed -> open(routed, shared)));
     }
 
     /** Returns the number of open tunnels. */
@@ -95,7 +105,7 @@ public final class TunnelRoutes {
         return count.get();
     }
 
-    private CompletionStage<HttpResponse> open(RoutedRequest routed) {
+    private CompletionStage<HttpResponse> open(RoutedRequest routed, Shared shared) {
         HttpRequest request = routed.request();
         requireHandshake(routed);
         if (!lists(request, VERSION, WebSocket.VERSION) || !lists(request, PROTOCOL, WebSocket.PROTOCOL)) {

@@ -23,8 +23,8 @@ final class TunnelStates {
     private final Set<TunnelOutbox> waiting = new HashSet<>();
     private boolean polling;
 
-    TunnelStates(Settings settings, BooleanSupplier hasLeader) {
-        this.target = new Target(settings.clusterId(), settings.group());
+    TunnelStates(Settings settings, String group, BooleanSupplier hasLeader) {
+        this.target = new Target(settings.clusterId(), group);
         this.address = settings.address();
         this.hasLeader = hasLeader;
     }

@@ -6,6 +6,7 @@ import io.balsa.client.Survey;
 import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -163,6 +165,9 @@ public final class DiagnosisCollector {
                 .thenApply(report -> Optional.of(new ProbeResult.Timed(report, asked, clock.getAsLong())))
                 .exceptionally(silent -> Optional.empty())
                 .toCompletableFuture();
+        Future<?> unused = reply.thenAccept(said -> said.status()
+                .filter(status -> status.role().equals(ShardStatus.ABSENT))
+                .ifPresent(noServer -> condition.complete(Optional.empty())));
         return limited(address, reply, Reply.NONE)
                 .thenCombine(
                         limited(address, condition, Optional.empty()),

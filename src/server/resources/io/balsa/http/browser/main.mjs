@@ -59,7 +59,7 @@ function draw() {
     drawOverview(timeline.tape.at(timeline.index));
   } else {
     drawSummary(live.tape.head, true);
-    list.draw(obstacle(live.tape.head), live.tape.head);
+    list.draw(views.place.subject.needsNoLeader ? '' : obstacle(live.tape.head), live.tape.head);
   }
   sources();
 }

@@ -6,13 +6,14 @@ import { KEYS } from './keys.mjs';
 import { LOCKS } from './locks.mjs';
 import { withQuery } from './nodes.mjs';
 import { SESSIONS } from './sessions.mjs';
+import { SHARDS } from './shards.mjs';
 
 const TYPING_MS = 250;
 
 /** Returns the subject that an address lists, which the overview lacks, and the prefix. */
 export function place(hash) {
   const [, name, query] = /^#\/(\w+)(?:\?(.*))?$/.exec(hash) ?? [];
-  const subject = [KEYS, LOCKS, SESSIONS].find((one) => one.name === name);
+  const subject = [KEYS, LOCKS, SESSIONS, SHARDS].find((one) => one.name === name);
   return { subject, prefix: subject?.hasPrefix ? new URLSearchParams(query).get('prefix') ?? '' : '' };
 }
 
@@ -55,11 +56,12 @@ export class Views {
     this.told();
   }
 
-  /** Draws links to this view on the other nodes. */
+  /** Draws links to this view on the other nodes, and the one to the shards. */
   drawLinks(nodes, picture) {
     const path = `/${hashOf(this.place)}`;
     const others = [...nodes.addresses].filter(([id, address]) => address !== nodes.home && picture.nodes.has(id))
       .map(([id, address]) => [id, nodes.locate(address, path), picture.nodes.get(id).up === false]);
+    byId('to-shards').hidden = !picture.status?.shards;
     byId('others').hidden = others.length === 0;
     redraw(byId('links'), others, ([id, href, down]) =>
       el('li', {}, el('a', { href }, id), down ? ' (does not answer)' : null));

@@ -286,6 +286,45 @@ final class StopRuleTest {
         }
     }
 
+    @Test
+    void aShardHoldsUpTheMemberThatItNeedsAndNotTheOneThatItMisses() {
+        stopping.put("b", 6L);
+        StopRule main = rule(0);
+        down.add("b");
+        Map<String, Optional<ClusterView>> shards = Map.of("accounts-1", Optional.of(rule(0).view()));
+
+        StopRule.Verdict first = new ShardStopRule().judge("c", main, member -> shards);
+
+        assertThat(first.when()).isEqualTo(When.NOT_YET);
+        assertThat(first.reason()).startsWith("in accounts-1 the majority needs it");
+        assertThat(new ShardStopRule().judge("b", main, member -> shards).when())
+                .isEqualTo(When.SOON);
+    }
+
+    @Test
+    void theNodesOfAShardTakeTurnsWhileTheMainGroupHasNoMajority() {
+        stopping.clear();
+        Map<String, Optional<ClusterView>> shards = Map.of("accounts-1", Optional.of(rule(0).view()));
+        down.add("a");
+
+        assertThat(List.of("b", "c"))
+                .extracting(id ->
+                        new ShardStopRule().judge(id, rule(0), member -> shards).turn())
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theNodesOfOneShardStopInTurnAlthoughTheMainGroupCouldSpareAll() {
+        stopping.putAll(Map.of("b", 6L, "a", 7L));
+        Map<String, Optional<ClusterView>> shards = Map.of("accounts-1", Optional.of(rule(0).view()));
+        members = List.of("a", "b", "c", "d", "e", "f", "g");
+
+        assertThat(List.of("c", "b", "a"))
+                .extracting(id ->
+                        new ShardStopRule().judge(id, rule(0), member -> shards).when())
+                .containsExactly(When.SOON, When.NOT_YET, When.NOT_YET);
+    }
+
     private StopRule.Verdict judge(String id) {
         return rule(0).judge(id);
     }

@@ -13,6 +13,11 @@ import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.StoreStatus;
+import io.balsa.shard.LocalShards;
+import io.balsa.shard.NodeShards;
+import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.server.SimSettings;
+import io.balsa.sim.server.Tuning;
 import io.balsa.site.ApiList;
 import io.balsa.trace.RaftEvent;
 import java.io.ByteArrayInputStream;
@@ -54,7 +59,13 @@ final class MetricsTest {
         meters.streams(() -> 2);
         meters.waiting(() -> 1);
         meters.tunnels(() -> 1);
-        meters.measures(measures);
+        meters.measures(
+                measures,
+                new LocalShards(
+                        SimSettings.usual(Tuning.ORDINARY)
+                                .of(NodeId.of("n"), SimEnvironment.configuration(List.of(NodeId.of("n")))),
+                        NodeShards.NONE,
+                        System::nanoTime));
         meters.answered("GET", "/alive", "ok", Duration.ofMillis(3));
     }
 

@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.config.NodeConfig;
+import io.balsa.node.ConfiguredShards;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.shard.ShardMeters;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +33,21 @@ final class MonitoringTest {
     @ParameterizedTest
     @ValueSource(strings = {"alerts.yml", "grafana-dashboard.json"})
     void everyUsedMetricExists(String file) throws IOException {
-        Set<String> told = MetricsTest.scraped()
+        Set<String> told = (MetricsTest.scraped() + scrapedWithShards())
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split("[{ ]", 2)[0])
                 .collect(Collectors.toCollection(TreeSet::new));
 
         assertThat(found(METER, file)).hasSizeGreaterThan(5).isSubsetOf(told);
+    }
+
+    private static String scrapedWithShards() {
+        NodeConfig node = NodeConfig.of(ConfigFactory.parseString(
+                "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\", shards.a.count = 1 }"));
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        ShardMeters unused = new ShardMeters(new ConfiguredShards(node, "").orKeyValues(), registry);
+        return registry.scrape();
     }
 
     @Test

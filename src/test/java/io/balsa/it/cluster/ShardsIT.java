@@ -14,7 +14,6 @@ import io.balsa.client.Connection;
 import io.balsa.client.LogSubscription;
 import io.balsa.client.Shards;
 import io.balsa.client.UnavailableException;
-import io.balsa.config.NodeConfig;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
@@ -26,7 +25,6 @@ import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.LogEntry;
 import io.balsa.model.ShardSet;
-import io.balsa.shard.NodeShards;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.tls.CertificateAuthority;
 import java.io.IOException;
@@ -37,7 +35,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -106,13 +103,15 @@ final class ShardsIT {
     }
 
     private Raft start(int node, ShardSet set) {
-        NodeShards shards = new NodeShards(
-                Map.of(set, group -> NamedMachines.of(new KeyValueMachine()).with("hanging", new Hanging())), "");
-        return Raft.start(NodeConfig.of(config(node)), new KeyValueMachine(), Optional.empty(), shards);
+        Config declared = ConfigFactory.parseMap(Map.of("raft.shards.accounts.count", set.count()));
+        return Raft.start(
+                declared.withFallback(config(node)),
+                new KeyValueMachine(),
+                Map.of(set.name(), () -> NamedMachines.of(new KeyValueMachine()).with("hanging", new Hanging())));
     }
 
     private static Shards open(BalsaClient client) {
-        return Waiting.served(() -> Shards.open(client, SET.name()));
+        return Waiting.join(client.connection().shards(SET.name()));
     }
 
     private static long put(BalsaClient shard, String key, byte[] value) {
@@ -138,17 +137,27 @@ final class ShardsIT {
                 .hasMessageContaining("count = 4");
         startAll();
 
-        try (Connection remote = Connection.open(config(0));
-                Shards shards = open(remote)) {
+        try (Connection remote = Connection.open(config(0))) {
+            Shards shards = open(remote);
             for (String key : KEYS) {
                 assertThat(get(shards.of(key), key).value()).asString(UTF_8).isEqualTo(key);
                 assertThat(get(shards.all().get((SET.shardOf(key) + 1) % SET.count()), key)
                                 .isOk())
                         .isFalse();
             }
-            assertThatThrownBy(() -> Waiting.join(Shards.open(remote, "acounts")))
-                    .hasMessageContaining("no set of shards \"acounts\"");
+
             carriesMoreThanASmallFrame(shards.of("large"));
+            open(nodes.get(0)).all().forEach(ShardsIT::servesAnyReplica);
+        }
+    }
+
+    /** Stale reads and subscriptions prefer the node of the client, which may lack the shard. */
+    private static void servesAnyReplica(BalsaClient shard) {
+        assertThat(Waiting.join(shard.read(new KvQuery.Get(new byte[1]).encode(), Consistency.STALE))
+                        .reply())
+                .isNotEmpty();
+        try (LogSubscription entries = shard.subscribe(1)) {
+            assertThat(Waiting.join(entries.next(Waiting.LIMIT))).isNotEmpty();
         }
     }
 
@@ -165,16 +174,15 @@ final class ShardsIT {
 
     @Test
     void aMachineThatHangsDelaysNoOtherGroup() {
-        try (Shards shards = open(nodes.get(0))) {
-            CompletionStage<Applied> hanging =
-                    shards.all().get(0).machine("hanging").submit(new byte[1]);
-            Waiting.join(blocked);
+        Shards shards = open(nodes.get(0));
+        CompletionStage<Applied> hanging =
+                shards.all().get(0).machine("hanging").submit(new byte[1]);
+        Waiting.join(blocked);
 
-            put(nodes.get(0), "main", new byte[1]);
-            shards.all().subList(1, SET.count()).forEach(shard -> put(shard, "other", new byte[1]));
+        put(nodes.get(0), "main", new byte[1]);
+        shards.all().subList(1, SET.count()).forEach(shard -> put(shard, "other", new byte[1]));
 
-            assertThat(hanging.toCompletableFuture()).isNotDone();
-        }
+        assertThat(hanging.toCompletableFuture()).isNotDone();
     }
 
     /** Waits in each command until the test has ended. */

@@ -1,6 +1,10 @@
 package io.balsa.sim.shards;
 
 import io.balsa.machine.StateMachine;
+import io.balsa.model.Configuration;
+import io.balsa.model.Entries;
+import io.balsa.model.LogEntry;
+import io.balsa.model.Payload;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.sim.runtime.Violation;
@@ -13,11 +17,17 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Sees what all replicas of all shards ever apply, and finds a shard with two histories or two leaders in a term. */
+/**
+ * Sees what all replicas of all shards ever apply, and finds a shard with two histories, two leaders in a term,
+ * or a voter whose folder its node has deleted.
+ */
 final class ShardHistories {
     /** The command that every machine fails on. */
     static final long POISON = -1;
@@ -25,6 +35,9 @@ final class ShardHistories {
     private final BasicChecks checks;
     private final Map<String, List<Long>> commands = new HashMap<>();
     private final Map<String, Long> leaders = new HashMap<>();
+
+    private final Map<String, LogEntry> newestConfigurations = new HashMap<>();
+    private final Set<Long> deleted = new HashSet<>();
 
     ShardHistories(BasicChecks checks) {
         this.checks = checks;
@@ -43,6 +56,33 @@ final class ShardHistories {
             if (leaders.computeIfAbsent(term, first -> folder) != folder) {
                 checks.report(new Violation("A shard is founded once", "a second leader of " + term));
             }
+            noteConfigurations(request.sender().group(), request.entries());
+        }
+    }
+
+    private void noteConfigurations(String group, Entries entries) {
+        for (long index = entries.isEmpty() ? 0 : entries.first().index();
+                index > 0 && index <= entries.last().index();
+                index++) {
+            LogEntry entry = entries.entry(index);
+            if (entry.payload() instanceof Payload.Reconfigure) {
+                newestConfigurations.merge(
+                        group, entry, (known, sent) -> known.id().isAtLeastAsUpToDateAs(sent.id()) ? known : sent);
+                checkVoters(group);
+            }
+        }
+    }
+
+    void onDeleted(String group, long storageId) {
+        deleted.add(storageId);
+        checkVoters(group);
+    }
+
+    private void checkVoters(String group) {
+        Configuration newest =
+                ((Payload.Reconfigure) newestConfigurations.get(group).payload()).configuration();
+        if (!Collections.disjoint(newest.storageIds().values(), deleted)) {
+            checks.report(new Violation("No node deletes the folder of a voter", group + " has " + newest));
         }
     }
 

@@ -6,7 +6,6 @@ import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
-import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
@@ -16,7 +15,6 @@ import io.balsa.sim.server.BasicChecks;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.SimSettings;
 import io.balsa.sim.server.Tuning;
-import io.balsa.storage.ReplicaFiles;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,12 +51,16 @@ public final class ShardedCluster {
 
     /** Creates the nodes {@code n1} and up, which do not run yet. */
     public ShardedCluster(long seed, int size, ShardSet set) {
+        this(seed, size, set, Tuning.ORDINARY);
+    }
+
+    public ShardedCluster(long seed, int size, ShardSet set, Tuning tuning) {
         this.environment = new SimEnvironment(seed);
         this.set = set;
         List<NodeId> ids =
                 IntStream.rangeClosed(1, size).mapToObj(n -> NodeId.of("n" + n)).toList();
         for (NodeId id : ids) {
-            Settings settings = SimSettings.usual(Tuning.ORDINARY).of(id, SimEnvironment.configuration(ids));
+            Settings settings = SimSettings.usual(tuning).of(id, SimEnvironment.configuration(ids));
             nodes.put(id, new ShardedNode(environment, settings, histories, nodes::get).declare("", set));
         }
         environment
@@ -125,28 +127,8 @@ public final class ShardedCluster {
         nodes.values().forEach(node -> submit(group, node, ShardHistories.POISON));
     }
 
-    /** Gives a voter of a group its vote back after it has lost its folder, as {@code member replace} does. */
-    public void replace(String group, NodeId voter) {
-        AdminRequest request = new AdminRequest.ChangeMembers(
-                new Target(SimEnvironment.CLUSTER, group),
-                sent.size(),
-                environment.system().actors().ignoreRef(),
-                AdminRequest.Members.renewing(voter.name()));
-        nodes.values().forEach(node -> node.receive(request));
-    }
-
-    /** Skips the command that a shard's machine has failed on, as {@code log skip} does. */
-    public void skipPoison(String group) {
-        long index = nodes().stream()
-                .mapToLong(node -> new ReplicaFiles(node.folder(group)).poisonIndex())
-                .max()
-                .orElseThrow();
-        AdminRequest request = new AdminRequest.Skip(
-                new Target(SimEnvironment.CLUSTER, group),
-                sent.size(),
-                environment.system().actors().ignoreRef(),
-                index);
-        nodes.values().forEach(node -> node.receive(request));
+    public ShardSet set() {
+        return set;
     }
 
     private void sendRound(List<String> groups) {

@@ -14,7 +14,9 @@ import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
 import io.balsa.role.observer.Observer;
 import io.balsa.shard.GroupServers;
+import io.balsa.shard.LocalShards;
 import io.balsa.shard.NodeShards;
+import io.balsa.shard.ShardDisks;
 import io.balsa.shard.ShardHost;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.disk.SimEngine;
@@ -26,11 +28,16 @@ import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.SimSettings;
 import io.balsa.sim.server.Tuning;
 import io.balsa.storage.Disk;
+import io.balsa.storage.StorageIdentity;
+import io.balsa.storage.StorageOptions;
+import io.balsa.storage.offline.ForcedConfiguration;
 import io.balsa.trace.Trace;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -51,6 +58,8 @@ public final class ShardedNode {
     private Optional<ActorRef<RaftMessage>> host = Optional.empty();
     private Optional<Observer.Inspection> main = Optional.empty();
     private Optional<Throwable> failure = Optional.empty();
+    private Predicate<Object> dropped = message -> false;
+    private LocalShards shards;
 
     ShardedNode(
             SimEnvironment environment,
@@ -71,7 +80,7 @@ public final class ShardedNode {
     public ShardedNode declare(String zone, ShardSet... sets) {
         Map<ShardSet, Function<String, StateMachine>> machines = new HashMap<>();
         Stream.of(sets).forEach(set -> machines.put(set, histories::machine));
-        declared = new NodeShards(machines, zone);
+        declared = new NodeShards(machines, Set.of(), zone);
         return this;
     }
 
@@ -117,14 +126,33 @@ public final class ShardedNode {
         folders.keySet().removeIf(groups);
     }
 
-    /** Copies all folders, and returns what puts that copy in their place. */
-    public Runnable snapshotOfVolume() {
+    /** Copies the folders of the groups that match, and returns what puts that copy in their place. */
+    public Runnable snapshotOf(Predicate<String> groups) {
         SortedMap<String, SimDisk> copy = new TreeMap<>(folders);
+        copy.keySet().removeIf(groups.negate());
         copy.replaceAll((group, folder) -> folder.syncedCopy());
         return () -> {
-            lose(any -> true);
+            lose(groups);
             folders.putAll(copy);
         };
+    }
+
+    /** Kills the process, and makes this node the only member of a shard, as {@code recover} does. */
+    public void recover(String group) {
+        kill();
+        StorageOptions options = new StorageOptions(
+                settings.clusterId(), group, id(), true, settings.storage().segmentBytes(), 0, () -> 0);
+        ForcedConfiguration.recover(folder(group), options, SimEnvironment.configuration(List.of(id())));
+    }
+
+    /** From now on, the messages that match do not reach this node. */
+    public void drop(Predicate<Object> messages) {
+        dropped = messages;
+    }
+
+    /** Returns what its last process knew of the shards. */
+    public LocalShards shards() {
+        return shards;
     }
 
     public SimDisk folder(String group) {
@@ -146,18 +174,20 @@ public final class ShardedNode {
 
     /** Returns the layouts in the log of its main group. */
     public List<ShardLayout> layouts() {
-        return main.map(server -> server.configuration().decisions().layouts()).orElse(List.of());
+        return main.map(server -> server.configuration().decisions().sharding().layouts())
+                .orElse(List.of());
     }
 
-    void receive(Object message) {
-        host.ifPresent(actor -> actor.tell((RaftMessage) message));
+    public void receive(Object message) {
+        host.filter(any -> !dropped.test(message)).ifPresent(actor -> actor.tell((RaftMessage) message));
     }
 
     private Behavior<RaftMessage> behavior(SimProcess own) {
-        Function<String, Disk> disks = group -> new ProcessDisk(folder(group), environment, own);
+        ShardDisks disks = new Disks(own);
+        shards = new LocalShards(settings, declared, environment.runtime()::nanos);
         Environment node = new Environment(
                 settings,
-                disks.apply(settings.group()),
+                disks.open(settings.group()),
                 (peer, address, context) -> message -> send(own, peer, message),
                 environment.runtime()::nanos,
                 environment.random().split(),
@@ -169,7 +199,7 @@ public final class ShardedNode {
                 new SimEngine.Provider(SimSettings.TABLE_BYTES));
         return declared.sets().isEmpty()
                 ? RaftNode.create(node)
-                : ShardHost.create(new GroupServers(node, declared, disks, group -> "raft"));
+                : ShardHost.create(new GroupServers(node, shards, disks, group -> "raft"));
     }
 
     private void send(SimProcess sender, NodeId peer, RaftMessage message) {
@@ -181,6 +211,25 @@ public final class ShardedNode {
                             sender,
                             new SimNetwork.Transmission(new SimRoute(id(), peer), message, false),
                             others.apply(peer)::receive);
+        }
+    }
+
+    private final class Disks implements ShardDisks {
+        private final SimProcess own;
+
+        Disks(SimProcess own) {
+            this.own = own;
+        }
+
+        @Override
+        public Disk open(String group) {
+            return new ProcessDisk(folder(group), environment, own);
+        }
+
+        @Override
+        public void delete(String group) throws IOException {
+            histories.onDeleted(group, StorageIdentity.read(open(group)).storageId());
+            folders.remove(group);
         }
     }
 }

@@ -1,10 +1,7 @@
-package io.balsa.replica;
+package io.balsa.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.model.NodeId;
-import io.balsa.model.ShardLayout;
-import io.balsa.model.ShardSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -75,9 +72,7 @@ final class ShardPlacementTest {
     @Test
     void aSecondSetGoesToTheNodesThatTheFirstHasLeftFree() {
         NavigableMap<NodeId, String> nodes = nodes(6, n -> "");
-        NavigableMap<NodeId, ShardLayout.Founder> founders = new TreeMap<>();
-        nodes.keySet().forEach(node -> founders.put(node, new ShardLayout.Founder("host:1", 1)));
-        ShardLayout first = new ShardLayout(new ShardSet("accounts", 1, 3), place(nodes, 1, 3), founders);
+        ShardLayout first = layout(place(nodes, 1, 3));
 
         List<List<NodeId>> second = new ShardPlacement(nodes, List.of(first)).place(new ShardSet("orders", 1, 3));
 
@@ -96,5 +91,72 @@ final class ShardPlacementTest {
                         .orElseThrow())
                 .contains("[n3] name no zone");
         assertThat(ShardPlacement.obstacle(set, nodes(3, n -> ""))).isEmpty();
+    }
+
+    private static ShardLayout layout(List<List<NodeId>> shards) {
+        return ShardLayout.founding(new ShardSet("accounts", shards.size(), 3), shards, new TreeMap<>());
+    }
+
+    private static List<List<NodeId>> rearrange(
+            List<List<NodeId>> shards, NavigableMap<NodeId, String> nodes, boolean balance) {
+        return new ShardPlacement(nodes, List.of()).rearrange(layout(shards), balance);
+    }
+
+    private static long moves(List<List<NodeId>> before, List<List<NodeId>> after) {
+        return IntStream.range(0, before.size())
+                .mapToLong(shard -> after.get(shard).stream()
+                        .filter(node -> !before.get(shard).contains(node))
+                        .count())
+                .sum();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,4,12,false", "3,6,12,false", "3,6,12,true", "3,9,18,true", "5,6,7,false", "6,10,100,false"})
+    void balancingEvensOutWithTheFewestMovesAndThenRests(int from, int to, int count, boolean zones) {
+        IntFunction<String> zone = n -> zones ? "z" + n % 3 : "";
+        NavigableMap<NodeId, String> nodes = nodes(to, zone);
+        List<List<NodeId>> before = place(nodes(from, zone), count, 3);
+
+        List<List<NodeId>> after = rearrange(before, nodes, true);
+
+        assertThat(spread(nodes.keySet(), after.stream().flatMap(List::stream))).isLessThan(2);
+        assertThat(spread(nodes.keySet(), after.stream().map(shard -> shard.get(0))))
+                .isLessThan(2);
+        assertThat(after)
+                .allMatch(shard -> shard.stream().map(nodes::get).distinct().count() == (zones ? 3 : 1));
+        assertThat(moves(before, after)).isEqualTo((to - from) * (count * 3L / to));
+        assertThat(rearrange(after, nodes, true)).isEqualTo(after);
+    }
+
+    @Test
+    void drainingMovesOnlyTheReplicasOfThatNode() {
+        List<List<NodeId>> before = place(nodes(4, n -> ""), 12, 3);
+        NavigableMap<NodeId, String> rest = nodes(9, n -> "");
+        NodeId drained = rest.pollFirstEntry().getKey();
+
+        List<List<NodeId>> after = rearrange(before, rest, false);
+
+        assertThat(after).noneMatch(shard -> shard.contains(drained));
+        assertThat(moves(before, after)).isEqualTo(9);
+    }
+
+    @Test
+    void zonesThatAreNamedLaterSeparateTheReplicas() {
+        NavigableMap<NodeId, String> nodes = nodes(6, n -> "z" + n / 2);
+
+        assertThat(rearrange(place(nodes(6, n -> ""), 12, 3), nodes, true))
+                .allSatisfy(shard ->
+                        assertThat(shard.stream().map(nodes::get)).containsExactlyInAnyOrder("z0", "z1", "z2"));
+    }
+
+    @Test
+    void aDrainThatHasNotBegunIsTakenBackWithoutAMove() {
+        NavigableMap<NodeId, String> nodes = nodes(6, n -> "");
+        ShardLayout settled = layout(place(nodes, 12, 3));
+        List<List<NodeId>> drained = rearrange(settled.replicas(), nodes(5, n -> ""), false);
+        ShardLayout planned = settled.with(shard -> settled.shards().get(shard).sentTo(drained.get(shard)));
+
+        assertThat(new ShardPlacement(nodes, List.of()).rearrange(planned, true))
+                .isEqualTo(settled.replicas());
     }
 }

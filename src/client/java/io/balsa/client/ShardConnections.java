@@ -1,0 +1,90 @@
+package io.balsa.client;
+
+import io.balsa.config.ClientSettings;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The connections to shards that a client has opened. Each has a session of its own. Thread-safe. */
+final class ShardConnections {
+    private static final Survey.Timeouts BRIEFLY = new Survey.Timeouts(Duration.ofMillis(200), Duration.ZERO);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
+
+    private final Map<String, Shards> sets = new ConcurrentHashMap<>();
+
+    /**
+     * Takes the count from the log of a node and never from settings, so that all clients agree on a key's shard.
+     * Any node may answer, even without a majority.
+     *
+     * @param deadline until when to wait for a set that is not placed yet, ns
+     */
+    CompletionStage<Shards> open(ConnectionRuntime parent, String name, long deadline) {
+        if (sets.containsKey(name)) {
+            return CompletableFuture.completedFuture(sets.get(name));
+        }
+        return parent.survey(BRIEFLY).thenCompose(answers -> {
+            AdminReply.Status newest = Survey.newest(answers);
+            for (ShardSet set : newest.shards()) {
+                if (set.name().equals(name)) {
+                    return CompletableFuture.completedFuture(
+                            sets.computeIfAbsent(name, first -> connect(parent, newest.cluster(), set)));
+                }
+            }
+            if (System.nanoTime() - deadline >= 0) {
+                throw new UnavailableException("the cluster has no set of shards \"" + name
+                        + "\". If all nodes declare it, the leader's log says why it is not placed yet");
+            }
+            return TimerThread.pause(PAUSE).thenCompose(later -> open(parent, name, deadline));
+        });
+    }
+
+    private static Shards connect(ConnectionRuntime parent, String cluster, ShardSet set) {
+        return new Shards(
+                set,
+                set.groups().stream()
+                        .map(group -> parent.ofShard(new Target(cluster, group), set)
+                                .runtime()
+                                .forProgram())
+                        .toList());
+    }
+
+    /** Returns the settings for one of several shards, so that one without a leader cannot take all the room. */
+    static ClientSettings dividedBy(ClientSettings all, int count) {
+        long least = Math.min(all.maxPendingBytes(), 2L * all.maxCommandBytes());
+        return new ClientSettings(
+                all.timeout(),
+                all.maxInFlight(),
+                Math.max(least, all.maxPendingBytes() / count),
+                all.maxCommandBytes(),
+                all.window(),
+                all.readsFromAny(),
+                all.clockDriftPercent());
+    }
+
+    List<ConnectionRuntime> all() {
+        return sets.values().stream()
+                .flatMap(set -> set.all().stream())
+                .map(shard -> shard.connection().runtime())
+                .toList();
+    }
+
+    /** Waits up to half a second for outstanding answers, closes the sessions, and ends the connections. */
+    void close() {
+        List<ConnectionRuntime> shards = all();
+        shards.forEach(shard -> shard.requestQueue().beginOrderlyClose());
+        CompletableFuture<?>[] released = shards.stream()
+                .map(shard -> shard.releaseSession().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        Waits.uninterruptibly(CompletableFuture.allOf(released), SESSION_TIMEOUT);
+        shards.forEach(shard -> shard.abort(shard.closedReason()));
+    }
+}

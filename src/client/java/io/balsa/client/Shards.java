@@ -1,0 +1,36 @@
+package io.balsa.client;
+
+import io.balsa.LowLevel;
+import io.balsa.model.ShardSet;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * The clients of a set of shards, from {@link Connection#shards}. They end with that connection, and any thread
+ * may use them. Nothing spans two shards: no order, transaction or subscription.
+ */
+@LowLevel
+public final class Shards {
+    private final ShardSet set;
+    private final List<BalsaClient> clients;
+
+    Shards(ShardSet set, List<Connection> clients) {
+        this.set = set;
+        this.clients = List.copyOf(clients);
+    }
+
+    /** Returns the client of the shard that has this key. It is the same shard in all programs, for ever. */
+    public BalsaClient of(String key) {
+        return clients.get(set.shardOf(key));
+    }
+
+    /** Returns the clients of all shards, in the order of their numbers. */
+    public List<BalsaClient> all() {
+        return clients;
+    }
+
+    Shards through(UnaryOperator<Connection> other) {
+        return new Shards(
+                set, clients.stream().map(BalsaClient::connection).map(other).toList());
+    }
+}

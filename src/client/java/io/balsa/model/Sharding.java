@@ -1,0 +1,86 @@
+package io.balsa.model;
+
+import io.balsa.InternalApi;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** What the log of a group says about shards, from format level 5 on.
+ * @param layouts in the main group, those of all sets in the order in which they were placed
+ * @param drained in the main group, the members that get no shards
+ * @param order in a shard, the order that it carries out */
+@InternalApi
+public record Sharding(List<ShardLayout> layouts, List<NodeId> drained, Optional<ShardOrder> order) {
+    public static final Sharding NONE = ofMain(List.of(), List.of());
+
+    /** The part of a node's memory and disk that the main group has beside shards. */
+    public static final double SHARE_OF_MAIN = 0.25;
+
+    private static final long SMALLEST_QUOTA = 64 << 10;
+
+    public Sharding {
+        layouts = List.copyOf(layouts);
+        drained = List.copyOf(new TreeSet<>(drained));
+    }
+
+    public static Sharding ofMain(List<ShardLayout> layouts, List<NodeId> drained) {
+        return new Sharding(layouts, drained, Optional.empty());
+    }
+
+    public static Sharding ofShard(ShardOrder order) {
+        return new Sharding(List.of(), List.of(), Optional.of(order));
+    }
+
+    /** Returns the layout of a set; empty until the set is placed. */
+    public Optional<ShardLayout> layout(String set) {
+        return layouts.stream()
+                .filter(layout -> layout.set().name().equals(set))
+                .findFirst();
+    }
+
+    public List<ShardSet> sets() {
+        return layouts.stream().map(ShardLayout::set).toList();
+    }
+
+    /** Returns the shards of all sets by the names of their groups, in order. */
+    public Map<String, ShardLayout.Shard> shards() {
+        Map<String, ShardLayout.Shard> shards = new LinkedHashMap<>();
+        for (ShardLayout layout : layouts) {
+            for (int i = 0; i < layout.set().count(); i++) {
+                shards.put(layout.set().group(i), layout.shards().get(i));
+            }
+        }
+        return shards;
+    }
+
+    /** The same with one more set. */
+    public Sharding placing(ShardLayout layout) {
+        return ofMain(Stream.concat(layouts.stream(), Stream.of(layout)).toList(), drained);
+    }
+
+    /** The same with other {@link #shards}. */
+    public Sharding with(Map<String, ShardLayout.Shard> shards) {
+        return ofMain(
+                layouts.stream()
+                        .map(layout ->
+                                layout.with(shard -> shards.get(layout.set().group(shard))))
+                        .toList(),
+                drained);
+    }
+
+    /**
+     * Returns the part of a node's memory and disk for one shard. Each set gets an equal part of what the main
+     * group leaves, and each of the node's shards an equal part of that.
+     */
+    public double shareOfShard(ShardLayout layout, NodeId node) {
+        return (1 - SHARE_OF_MAIN) / layouts.size() / Math.max(1, layout.countOn(node));
+    }
+
+    /** Returns a group's part of a node's quota. 0 for "no limit" stays 0. */
+    public static long quota(long ofNode, double share) {
+        return share >= 1 ? ofNode : Math.min(ofNode, Math.max(SMALLEST_QUOTA, (long) (ofNode * share)));
+    }
+}

@@ -1,0 +1,117 @@
+package io.balsa.model;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** The encoding of {@link Sharding} within a configuration. Each list begins with its length. */
+final class ShardingCodec {
+    private static final int NUMBER = EntryCodec.MAX_VARINT_BYTES;
+
+    private ShardingCodec() {}
+
+    /** An upper bound of the encoded size. */
+    static int bound(Sharding sharding) {
+        int bound = 2 * NUMBER
+                + bound(sharding.drained())
+                + sharding.order().map(order -> bound(order.nodes())).orElse(0);
+        for (ShardLayout layout : sharding.layouts()) {
+            bound += 4 * NUMBER
+                    + layout.set().name().length()
+                    + bound(layout.founders().keySet());
+            for (ShardLayout.Shard shard : layout.shards()) {
+                bound += NUMBER
+                        + bound(shard.settled().nodes())
+                        + bound(shard.wanted().nodes())
+                        + bound(shard.former());
+            }
+        }
+        return bound;
+    }
+
+    /** Allows for a number beside the list, and beside each node. */
+    private static int bound(Collection<NodeId> nodes) {
+        return 2 * NUMBER
+                + nodes.stream()
+                        .mapToInt(node -> 2 * NUMBER + 3 * node.name().length())
+                        .sum();
+    }
+
+    static void write(Sharding sharding, ByteBuffer out) {
+        writeList(sharding.layouts(), ShardingCodec::writeLayout, out);
+        writeList(sharding.drained(), ShardingCodec::writeNode, out);
+        writeList(sharding.order().stream().toList(), ShardingCodec::writeOrder, out);
+    }
+
+    static Sharding read(ByteBuffer in) {
+        return new Sharding(
+                readList(ShardingCodec::readLayout, in),
+                readList(ShardingCodec::readNode, in),
+                readList(ShardingCodec::readOrder, in).stream().findFirst());
+    }
+
+    private static void writeLayout(ShardLayout layout, ByteBuffer out) {
+        EntryCodec.writeText(layout.set().name(), out);
+        EntryCodec.writeNumber(layout.set().count(), out);
+        EntryCodec.writeNumber(layout.set().replicas(), out);
+        writeList(layout.shards(), ShardingCodec::writeShard, out);
+        writeList(layout.founders().keySet(), ShardingCodec::writeNode, out);
+        layout.founders().values().forEach(out::putLong);
+    }
+
+    private static ShardLayout readLayout(ByteBuffer in) {
+        ShardSet set =
+                new ShardSet(EntryCodec.readText(in), (int) EntryCodec.readNumber(in), (int) EntryCodec.readNumber(in));
+        List<ShardLayout.Shard> shards = readList(ShardingCodec::readShard, in);
+        SortedMap<NodeId, Long> founders = new TreeMap<>();
+        readList(ShardingCodec::readNode, in).forEach(node -> founders.put(node, in.getLong()));
+        return new ShardLayout(set, shards, founders);
+    }
+
+    private static void writeShard(ShardLayout.Shard shard, ByteBuffer out) {
+        writeOrder(shard.settled(), out);
+        writeOrder(shard.wanted(), out);
+        EntryCodec.writeNumber(shard.moving() ? 1 : 0, out);
+        writeList(shard.former(), ShardingCodec::writeNode, out);
+    }
+
+    private static ShardLayout.Shard readShard(ByteBuffer in) {
+        return new ShardLayout.Shard(
+                readOrder(in), readOrder(in), EntryCodec.readNumber(in) != 0, readList(ShardingCodec::readNode, in));
+    }
+
+    private static void writeOrder(ShardOrder order, ByteBuffer out) {
+        EntryCodec.writeNumber(order.revision(), out);
+        writeList(order.nodes(), ShardingCodec::writeNode, out);
+    }
+
+    private static ShardOrder readOrder(ByteBuffer in) {
+        return new ShardOrder(EntryCodec.readNumber(in), readList(ShardingCodec::readNode, in));
+    }
+
+    private static void writeNode(NodeId node, ByteBuffer out) {
+        EntryCodec.writeText(node.name(), out);
+    }
+
+    private static NodeId readNode(ByteBuffer in) {
+        return NodeId.of(EntryCodec.readText(in));
+    }
+
+    private static <T> void writeList(Collection<T> items, BiConsumer<T, ByteBuffer> writer, ByteBuffer out) {
+        EntryCodec.writeNumber(items.size(), out);
+        items.forEach(item -> writer.accept(item, out));
+    }
+
+    private static <T> List<T> readList(Function<ByteBuffer, T> reader, ByteBuffer in) {
+        List<T> items = new ArrayList<>();
+        for (long left = EntryCodec.readNumber(in); left > 0; left--) {
+            items.add(reader.apply(in));
+        }
+        return items;
+    }
+}

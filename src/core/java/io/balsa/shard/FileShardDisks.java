@@ -1,0 +1,49 @@
+package io.balsa.shard;
+
+import io.balsa.config.Settings;
+import io.balsa.storage.Disk;
+import io.balsa.storage.FileDisk;
+import io.balsa.storage.GuardedDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/** The folders of shards beside that of the main group. A folder is renamed before its files are deleted. */
+record FileShardDisks(Settings node) implements ShardDisks {
+    @Override
+    public Disk open(String group) {
+        return new GuardedDisk(new FileDisk(GroupSettings.folder(node, group)));
+    }
+
+    @Override
+    public void delete(String group) throws IOException {
+        Path folder = GroupSettings.folder(node, group).toAbsolutePath();
+        finishDeleting(group);
+        if (Files.exists(folder)) {
+            Files.move(folder, renamed(group), StandardCopyOption.ATOMIC_MOVE);
+            new FileDisk(folder.getParent()).forceDir("");
+            finishDeleting(group);
+        }
+    }
+
+    /** Follows no link, so files that an operator has put elsewhere stay there. */
+    @Override
+    public void finishDeleting(String group) throws IOException {
+        if (!Files.exists(renamed(group), LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(renamed(group))) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private Path renamed(String group) {
+        return GroupSettings.folder(node, "." + group + ".deleting");
+    }
+}

@@ -1,0 +1,114 @@
+package io.balsa.shard;
+
+import io.balsa.InternalApi;
+import io.balsa.config.Settings;
+import io.balsa.measure.Measures;
+import io.balsa.model.NodeId;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.ShardMap;
+import io.balsa.protocol.ShardReport;
+import io.balsa.role.state.HostedShards;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** The shards that run in this process, and what its main group knows of all others. Any thread may read it. */
+@InternalApi
+public final class LocalShards {
+    private final Settings settings;
+    private final NodeShards declared;
+    private final LongSupplier nanos;
+    private final Map<String, LocalShard> running = new ConcurrentSkipListMap<>();
+    private volatile ShardMap map = ShardMap.EMPTY;
+
+    public LocalShards(Settings settings, NodeShards declared, LongSupplier nanos) {
+        this.settings = settings;
+        this.declared = declared;
+        this.nanos = nanos;
+    }
+
+    public NodeShards declared() {
+        return declared;
+    }
+
+    public ShardMap map() {
+        return map;
+    }
+
+    /** Returns the shards of which no leader reports. A set that is only declared has none yet. */
+    List<String> leaderless() {
+        return Stream.concat(map.sharding().shards().keySet().stream(), running.keySet().stream())
+                .distinct()
+                .filter(group -> map.leader(group).isEmpty())
+                .toList();
+    }
+
+    /** Returns the probable leader of a shard. A replica here knows a new one sooner than the main group. */
+    public Optional<NodeId> leaderOf(String group) {
+        return Optional.ofNullable(running.get(group))
+                .flatMap(shard -> shard.view().leader())
+                .or(() -> map.leader(group).map(ShardReport::node));
+    }
+
+    /** Returns the generation of a shard, or an older one. */
+    public long generationOf(String group) {
+        return map.leader(group).map(ShardReport::generation).orElse(0L);
+    }
+
+    /** Returns the measurements of the shards that run here, by their groups. */
+    public Map<String, Measures> measures() {
+        Map<String, Measures> measures = new TreeMap<>();
+        running.forEach((group, shard) -> measures.put(group, shard.view().measures()));
+        return measures;
+    }
+
+    Settings settings() {
+        return settings;
+    }
+
+    long nanos() {
+        return nanos.getAsLong();
+    }
+
+    Map<String, LocalShard> running() {
+        return running;
+    }
+
+    /** Returns this process for the server of its main group.
+     * @param stored the sets that had a folder at the start
+     * @param listener gets each map */
+    HostedShards.OfMain forMain(List<String> stored, Consumer<ShardMap> listener) {
+        List<ShardSet> sets = declared.sets();
+        return new HostedShards.OfMain() {
+            @Override
+            public Hello.DeclaredShards declared() {
+                return new Hello.DeclaredShards(
+                        sets,
+                        declared.zone(),
+                        stored,
+                        settings.replica().quotaBytes(),
+                        settings.store().quotaBytes(),
+                        led());
+            }
+
+            @Override
+            public void show(ShardMap newest) {
+                map = newest;
+                listener.accept(newest);
+            }
+        };
+    }
+
+    private List<ShardReport> led() {
+        long since = nanos() - 2 * settings.timing().quietAfter().toNanos();
+        return running.values().stream()
+                .flatMap(shard -> shard.reportAsLeader(since).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,18 @@
+package io.balsa.shard;
+
+import io.balsa.InternalApi;
+import io.balsa.storage.Disk;
+import java.io.IOException;
+
+/** The place of a node's folders for shards. The simulator has its own. */
+@InternalApi
+public interface ShardDisks {
+    /** Returns the folder of a group. It is created when it is first written to. */
+    Disk open(String group);
+
+    /** Deletes the folder of a group. After a crash it is whole or gone. */
+    void delete(String group) throws IOException;
+
+    /** Frees the room of a folder whose deletion a crash has interrupted. */
+    default void finishDeleting(String group) throws IOException {}
+}

@@ -1,0 +1,100 @@
+package io.balsa.http;
+
+import io.balsa.client.tunnel.WebSocket;
+import io.balsa.http.handler.HttpProblem;
+import io.balsa.http.handler.ProblemType;
+import io.balsa.model.NodeId;
+import io.balsa.model.ShardLayout;
+import io.balsa.model.ShardSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/**
+ * Finds the group that a request is for. On a node with shards, a path may begin with {@code /groups/NAME}, or
+ * with {@code /shards/SET/KEY} for the shard of a key. Any other is for the main group.
+ */
+final class GroupRoutes {
+    private final HttpServer.Setup setup;
+    private final AllRoutes all;
+    private final Group main;
+    private final Map<String, ShardSet> setOfGroup = new HashMap<>();
+
+    /** Only shards that the node declares, so that clients cannot make it grow. */
+    private final Map<String, Group> shards = new ConcurrentHashMap<>();
+
+    /** The routes of a group, and what its answers say about it. */
+    record Group(RouteTable table, Supplier<Optional<NodeId>> leader, LongSupplier generation) {}
+
+    /** A request's group, and its path within that.
+     * @param problem why the request names no group; it then has no route either */
+    record Found(Group group, List<String> path, Optional<HttpProblem> problem) {}
+
+    GroupRoutes(HttpServer.Setup setup, AllRoutes all) {
+        this.setup = setup;
+        this.all = all;
+        this.main = new Group(new RouteTable(all.ofMain()), setup.view()::leader, setup.view()::generation);
+        setup.shards().declared().sets().forEach(set -> set.groups().forEach(group -> setOfGroup.put(group, set)));
+    }
+
+    Found find(HttpRequest request) {
+        List<String> path = RouteTable.segments(request);
+        if (setOfGroup.isEmpty() || path.size() < 2) {
+            return new Found(main, path, Optional.empty());
+        } else if (path.get(0).equals("groups")) {
+            return named(path.get(1), path, 2);
+        } else if (path.get(0).equals("shards") && path.size() > 2) {
+            return ofKey(path);
+        }
+        Optional<String> shard = request.getHeader(WebSocket.SHARD)
+                .map(HttpHeader::value)
+                .filter(any -> WebSocket.PATH.equals("/" + String.join("/", path)));
+        return new Found(shard.filter(setOfGroup::containsKey).map(this::shard).orElse(main), path, Optional.empty());
+    }
+
+    /** The count comes from the log, because this node's settings may have a wrong one. */
+    private Found ofKey(List<String> path) {
+        String name = path.get(1);
+        Optional<ShardSet> placed = setup.shards().map().sharding().layout(name).map(ShardLayout::set);
+        if (placed.isPresent()) {
+            return named(placed.get().group(placed.get().shardOf(path.get(2))), path, 3);
+        }
+        boolean isDeclared =
+                setOfGroup.values().stream().anyMatch(set -> set.name().equals(name));
+        return new Found(
+                main,
+                path,
+                Optional.of(
+                        isDeclared
+                                ? HttpProblem.unavailable(
+                                        "the shards " + name + " are not placed yet; the leader's log says why")
+                                : unknown("set " + name)));
+    }
+
+    private Found named(String group, List<String> path, int prefix) {
+        boolean isMain = group.equals(setup.config().settings().group());
+        return isMain || setOfGroup.containsKey(group)
+                ? new Found(isMain ? main : shard(group), path.subList(prefix, path.size()), Optional.empty())
+                : new Found(main, path, Optional.of(unknown("group " + group)));
+    }
+
+    private static HttpProblem unknown(String what) {
+        return HttpProblem.of(
+                ProblemType.NO_SUCH_RESOURCE, "this node knows no " + what + "; client.sh shard list shows all shards");
+    }
+
+    private Group shard(String name) {
+        return shards.computeIfAbsent(
+                name,
+                group -> new Group(
+                        new RouteTable(all.ofShard(setOfGroup.get(group), group)),
+                        () -> setup.shards().leaderOf(group),
+                        () -> setup.shards().generationOf(group)));
+    }
+}

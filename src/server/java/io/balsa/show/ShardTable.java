@@ -1,0 +1,70 @@
+package io.balsa.show;
+
+import io.balsa.InternalApi;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ShardStatus;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** The answers of the verbs for shards. */
+@InternalApi
+public final class ShardTable {
+    private static final double MEBIBYTE = 1 << 20;
+
+    private ShardTable() {}
+
+    public static Answer of(AdminReply.ShardList list) {
+        record Fields(List<ShardStatus> shards, List<String> drained) {}
+        TextTable table = new TextTable("SHARD", "LEADER", "NODES", "MISSING", "SIZE", "MOVE");
+        for (ShardStatus shard : list.shards()) {
+            table.row(
+                    shard.group(),
+                    shard.leader().orElse(null),
+                    String.join(",", shard.nodes()),
+                    shard.missing().isEmpty() ? null : String.join(",", shard.missing()),
+                    shard.leader().isEmpty()
+                            ? null
+                            : String.format(Locale.ROOT, "%.1f MiB", shard.usedBytes() / MEBIBYTE),
+                    isSettled(shard) ? null : shard.state() + ": " + move(shard));
+        }
+        String title = list.shards().size() + " shards, " + unsettled(list).size() + " to move"
+                + (list.drained().isEmpty() ? "" : ", drained: " + String.join(",", list.drained()));
+        return Answer.of(new Fields(list.shards(), list.drained()), title, table);
+    }
+
+    public static List<ShardStatus> unsettled(AdminReply.ShardList list) {
+        return list.shards().stream().filter(shard -> !isSettled(shard)).toList();
+    }
+
+    private static boolean isSettled(ShardStatus shard) {
+        return shard.state().equals(ShardStatus.SETTLED);
+    }
+
+    /** Returns how far the moves are, and what holds them up. */
+    public static String progress(AdminReply.ShardList list) {
+        StringBuilder line = new StringBuilder(unsettled(list).size() + " to move");
+        for (ShardStatus shard : unsettled(list)) {
+            if (shard.leader().isEmpty()) {
+                line.append("; ").append(shard.group()).append(" has no leader");
+            } else if (shard.state().equals(ShardStatus.MOVING)
+                    && !shard.missing().isEmpty()) {
+                line.append("; ").append(shard.group()).append(" waits for ").append(String.join(",", shard.missing()));
+            }
+        }
+        return line.toString();
+    }
+
+    private static String move(ShardStatus shard) {
+        String from = without(shard.nodes(), shard.wanted());
+        String to = without(shard.wanted(), shard.nodes());
+        if (to.isEmpty()) {
+            return from.isEmpty() ? shard.wanted().get(0) + " is to lead" : "away from " + from;
+        }
+        return (from.isEmpty() ? "copy" : from) + " to " + to;
+    }
+
+    private static String without(List<String> nodes, List<String> others) {
+        return nodes.stream().filter(node -> !others.contains(node)).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,231 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.model.NodeId;
+import io.balsa.model.ShardLayout;
+import io.balsa.model.ShardSet;
+import io.balsa.monitor.Health;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.Rpc;
+import io.balsa.shard.ShardHealth;
+import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.shards.ShardOperator;
+import io.balsa.sim.shards.ShardedCluster;
+import io.balsa.sim.shards.ShardedNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Moves of shards, one situation at a time. The cluster itself checks that no node deletes the folder of a
+ * voter.
+ */
+@Tag("slow")
+final class ShardMovesTest {
+    private static final ShardSet SET = new ShardSet("accounts", 3, 3);
+    private static final String FIRST = SET.group(0);
+    private static final String MAIN = SimEnvironment.GROUP;
+    private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
+
+    private final ShardedCluster cluster = new ShardedCluster(1, 6, SET);
+    private final ShardOperator operator = new ShardOperator(cluster);
+    private final List<ShardedNode> replicas =
+            cluster.found().replicas().get(0).stream().map(cluster::node).toList();
+    private final ShardedNode node = replicas.get(0);
+
+    @Test
+    void shardsLeaveHalfOfTheNodesAndComeBackWithoutAPause() {
+        operator.drain(replicas.toArray(ShardedNode[]::new));
+        for (int round = 0; round < 80; round++) {
+            assertThat(cluster.servedWithin(Duration.ofSeconds(1), SET.groups()))
+                    .hasSize(SET.count());
+        }
+        assertThat(replicas).allMatch(drained -> drained.storedShards().isEmpty());
+
+        operator.balance();
+        operator.awaitRest();
+        cluster.load(LONG_ENOUGH.multipliedBy(2));
+
+        assertThat(cluster.nodes())
+                .allSatisfy(one -> assertThat(one.storedShards()).hasSizeBetween(1, 2));
+        assertThat(new TreeMap<>(cluster.awaitServed(SET.groups())).values())
+                .containsExactlyElementsOf(node.layouts().get(0).replicas().stream()
+                        .map(nodes -> nodes.get(0))
+                        .toList());
+    }
+
+    @Test
+    void aDeadNodeIsRemovedOnlyAfterItIsDrained() {
+        Members removal = Members.removing(node.id().name());
+        node.kill();
+        cluster.load(LONG_ENOUGH);
+        assertThat(operator.change(MAIN, removal)).asString().contains("first run client.sh shard drain");
+        assertThat(operator.change(FIRST, removal)).asString().contains("is a shard: move it");
+
+        operator.drain(node);
+        operator.awaitWhole(SET.groups());
+        cluster.load(LONG_ENOUGH);
+
+        assertThat(operator.change(MAIN, removal))
+                .anyMatch(answer -> answer.refusal().isEmpty());
+    }
+
+    @Test
+    void aMoveOfAShardWithoutALeaderHoldsUpNoOther() {
+        cluster.nodes()
+                .forEach(one -> one.drop(message ->
+                        message instanceof Rpc rpc && rpc.sender().group().equals(FIRST)));
+
+        operator.drain(replicas.toArray(ShardedNode[]::new));
+        operator.awaitWhole(SET.groups().subList(1, SET.count()));
+
+        assertThat(replicas).allMatch(one -> one.storedShards().contains(FIRST));
+    }
+
+    /**
+     * Drains the node while it misses the greetings that would delete its folders, and returns the last of them.
+     */
+    private List<Hello> drainUnnoticed() {
+        Map<NodeId, Hello> missed = new TreeMap<>();
+        node.drop(ShardMovesTest::isOfMain);
+        cluster.load(LONG_ENOUGH); // so that another node leads
+        node.drop(message -> message instanceof Hello hello
+                && isOfMain(hello)
+                && missed.put(hello.sender().from(), hello) != null);
+        operator.drain(node);
+        operator.awaitWhole(SET.groups());
+        cluster.load(LONG_ENOUGH);
+        assertThat(node.storedShards()).contains(FIRST);
+        return List.copyOf(missed.values());
+    }
+
+    private static boolean isOfMain(Object message) {
+        return (message instanceof Rpc rpc && rpc.sender().group().equals(MAIN))
+                || (message instanceof Hello hello && hello.sender().group().equals(MAIN));
+    }
+
+    /** Drains three other nodes, so that this one gets all shards. */
+    private void moveAllBack() {
+        operator.balance();
+        operator.drain(cluster.nodes().stream()
+                .filter(other -> !replicas.contains(other))
+                .toArray(ShardedNode[]::new));
+        cluster.load(LONG_ENOUGH.multipliedBy(2));
+    }
+
+    private void deliverLate(List<Hello> greetings) {
+        for (int i = 0; i < 10; i++) {
+            greetings.forEach(node::receive);
+            cluster.load(Duration.ofMillis(200));
+        }
+        node.drop(any -> false);
+        operator.awaitWhole(SET.groups());
+    }
+
+    @Test
+    void aNodeThatStillBelievesInAnOldLayoutGetsNoVote() {
+        List<Hello> old = drainUnnoticed();
+        node.drop(message -> isOfMain(message) && !old.contains(message));
+
+        moveAllBack();
+        deliverLate(old);
+
+        assertThat(node.storedShards()).isEqualTo(SET.groups());
+    }
+
+    @Test
+    void aNodeThatSeesAnOldLayoutAgainKeepsItsFolders() {
+        List<Hello> old = drainUnnoticed();
+        operator.ask(MAIN, AdminQuestion.Plain.TAKE_SNAPSHOT);
+        Runnable setBack = node.snapshotOf(MAIN::equals);
+        moveAllBack();
+
+        setBack.run();
+        node.drop(message -> isOfMain(message) && !old.contains(message));
+        node.boot();
+        deliverLate(old);
+
+        assertThat(node.storedShards()).isEqualTo(SET.groups());
+    }
+
+    @Test
+    void aMainGroupWithAnOlderLogTakesTheLayoutFromTheShards() {
+        List<Runnable> setBack = cluster.nodes().stream()
+                .map(one -> one.snapshotOf(MAIN::equals))
+                .toList();
+        operator.drain(replicas.toArray(ShardedNode[]::new));
+        operator.awaitRest();
+        List<ShardLayout> moved = node.layouts();
+
+        setBack.forEach(Runnable::run);
+        cluster.bootAll();
+        cluster.load(LONG_ENOUGH);
+        operator.awaitRest();
+
+        assertThat(node.layouts()).isEqualTo(moved);
+    }
+
+    @Test
+    void theNodesThatAShardHasMovedToDoNotFoundIt() {
+        operator.drain(replicas.toArray(ShardedNode[]::new));
+        operator.awaitRest();
+
+        cluster.nodes().forEach(one -> one.lose(FIRST::equals));
+        cluster.bootAll();
+
+        assertThat(cluster.servedWithin(LONG_ENOUGH, List.of(FIRST))).isEmpty();
+    }
+
+    @Test
+    void aRecoveredShardTakesItsOtherNodesBack() {
+        cluster.load(LONG_ENOUGH);
+        replicas.subList(1, 3).forEach(one -> one.lose(FIRST::equals));
+        node.recover(FIRST);
+        cluster.bootAll();
+        cluster.load(LONG_ENOUGH);
+
+        node.kill();
+
+        assertThat(cluster.servedWithin(LONG_ENOUGH, List.of(FIRST))).containsKey(FIRST);
+    }
+
+    @Test
+    void aFolderOfTheHistoryBeforeARecoveryIsNotDeleted() {
+        cluster.load(LONG_ENOUGH);
+        replicas.forEach(ShardedNode::kill);
+        replicas.get(2).lose(FIRST::equals);
+        node.recover(FIRST);
+        List.of(node, replicas.get(2)).forEach(ShardedNode::boot);
+        operator.drain(replicas.get(1));
+        operator.awaitWhole(SET.groups());
+
+        cluster.bootAll();
+        cluster.load(LONG_ENOUGH);
+
+        assertThat(replicas.get(1).storedShards()).containsExactly(FIRST);
+    }
+
+    @Test
+    void aNodeIsNotReadyWhileItLagsAndNotHealthyWhileAShardHasNoLeader() {
+        node.lose(FIRST::equals);
+        node.boot();
+        cluster.load(LONG_ENOUGH);
+        ShardHealth health = new ShardHealth(node.shards(), 1000);
+        assertThat(health.readiness())
+                .containsExactly(
+                        new Health.Check("shards-applied", false, "it has not caught up with the leader of " + FIRST));
+        assertThat(health.health()).singleElement().matches(Health.Check::ok);
+
+        replicas.get(1).kill();
+        cluster.load(LONG_ENOUGH);
+
+        assertThat(health.readiness()).singleElement().matches(Health.Check::ok);
+        assertThat(health.health()).containsExactly(new Health.Check("shards", false, FIRST + " has no leader"));
+    }
+}
