@@ -97,6 +97,7 @@ public final class SampleFrames implements TunnelReader.Receiver {
                         List.of(new AdminReply.SnapshotInfo(last, 4, 5, 6, 7, Map.of("n", "a"), Optional.empty()))),
                 new AdminReply.MembersChanged(1, 2, Optional.of(AdminReply.MembersChanged.Refusal.TAKEN)),
                 new AdminReply.BackupPiece(1, new byte[] {2}, true, Optional.empty()),
+                new AdminReply.ShardList(1, List.of(), List.of("n"), true),
                 new AdminReply.Foreign(1, "c", "g"));
     }
 
