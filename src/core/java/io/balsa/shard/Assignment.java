@@ -32,6 +32,11 @@ record Assignment(
         boolean mayFound = isFounder
                 && first.size() == layout.set().replicas()
                 && Objects.equals(layout.founders().get(node.nodeId()), map.storageId());
+        if (!mayFound) { // any of the new nodes may lead by the time this one starts
+            shard.order().nodes().stream()
+                    .filter(map.members()::containsKey)
+                    .forEach(other -> first.put(other, map.members().get(other)));
+        }
         first.putIfAbsent(node.nodeId(), node.address());
         return new Assignment(
                 layout.set(),
