@@ -77,7 +77,7 @@ public record Hello(
      * @param diskQuota how large the sender lets the state on disk grow
      * @param machines the names of its state machines that are not Balsa's own; older versions do not send them
      * @param shards only in the main group of a node that declares shards
-     * @param revision only in a shard: that of the newest order that the sender has saved in its folder
+     * @param revision only in a shard that can vote: that of the newest order in the sender's folder
      */
     public record Replica(
             long quotaBytes,

@@ -206,7 +206,7 @@ public final class LocalReplica implements Replica {
                 quotas.ownOnDisk(),
                 Optional.of(machines.own()),
                 layouts.declared(),
-                shard.map(ShardReplica::savedRevision));
+                shard.flatMap(ShardReplica::savedRevision));
     }
 
     @Override

@@ -27,15 +27,23 @@ final class ShardReplica {
     private final Node node;
     private final AppliedIndex applied;
     private final HostedShards.OfShard host;
+    private final long startedAt;
 
     ShardReplica(Node node, AppliedIndex applied, HostedShards.OfShard host) {
         this.node = node;
         this.applied = applied;
         this.host = host;
+        this.startedAt = node.clock().now();
     }
 
-    long savedRevision() {
-        return host.order().revision();
+    /**
+     * Returns the revision under which this server may be given a vote. It has none just after its start: it could
+     * not vote yet, so the hand-over that often follows a promotion would fail, and block the shard meanwhile.
+     */
+    Optional<Long> savedRevision() {
+        return node.clock().isWithin(node.clock().timing().electionMin(), startedAt)
+                ? Optional.empty()
+                : Optional.of(host.order().revision());
     }
 
     double share() {

@@ -16,8 +16,10 @@ import io.balsa.sim.shards.ShardOperator;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,26 @@ final class ShardMovesTest {
                 .containsExactlyElementsOf(node.layouts().get(0).replicas().stream()
                         .map(nodes -> nodes.get(0))
                         .toList());
+    }
+
+    @Test
+    void aReplicaThatHasJustStartedOffersNoRevisionToBePromotedUnder() {
+        List<Optional<Long>> offered = new ArrayList<>();
+        node.kill();
+        cluster.load(Duration.ofSeconds(1));
+        replicas.get(1).drop(message -> {
+            if (message instanceof Hello hello
+                    && hello.sender().from().equals(node.id())
+                    && hello.sender().group().equals(FIRST)) {
+                offered.add(hello.replica().orElseThrow().revision());
+            }
+            return false;
+        });
+
+        node.boot();
+        cluster.load(Duration.ofSeconds(1));
+
+        assertThat(offered.stream().distinct().toList()).isEqualTo(List.of(Optional.empty(), Optional.of(0L)));
     }
 
     @Test

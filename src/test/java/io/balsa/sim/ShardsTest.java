@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
+import io.balsa.monitor.Health;
+import io.balsa.shard.ShardHealth;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.shards.ShardOperator;
@@ -163,6 +165,10 @@ final class ShardsTest {
         assertThat(cluster.nodes())
                 .allMatch(
                         node -> node.layouts().isEmpty() && node.storedShards().isEmpty());
+
+        assertThat(new ShardHealth(cluster.nodes().get(0).shards(), 0).health())
+                .singleElement()
+                .matches(Health.Check::ok);
 
         odd.declare("", SET).kill();
 
