@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,6 +26,7 @@ public final class LocalShards {
     private final NodeShards declared;
     private final LongSupplier nanos;
     private final Map<String, LocalShard> running = new ConcurrentSkipListMap<>();
+    private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private volatile ShardMap map = ShardMap.EMPTY;
 
     public LocalShards(Settings settings, NodeShards declared, LongSupplier nanos) {
@@ -35,6 +37,11 @@ public final class LocalShards {
 
     public NodeShards declared() {
         return declared;
+    }
+
+    /** Completes when the state machine of a shard here first fails on a command, which ends no node. */
+    public CompletableFuture<Throwable> firstPoison() {
+        return firstPoison;
     }
 
     public ShardMap map() {

@@ -201,7 +201,8 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         Throwable own = cause instanceof ActorInitializationException ? cause.getCause() : cause;
         pause();
         if (own instanceof PoisonCommandException poison) {
-            startLater(poison.problem());
+            servers.shards().firstPoison().complete(new ShardFailure(group, poison));
+            startLater(poison.problem() + ". Give --group " + group + " to each verb about it, such as log skip");
         } else if (own instanceof StorageException && own.getCause() instanceof StorageFullException) {
             startLater(own.getMessage());
         } else {

@@ -25,26 +25,30 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
     static <T> T ofCluster(ClientMain client, boolean namesGroup, Function<Iterator<byte[]>, T> receiver) {
         ClusterView view = LeaderWait.forAny(client);
         if (view.hasShards() && !namesGroup) {
-            throw new BackupSource.HasShards(view.group(), view.shardGroups());
+            throw new BackupSource.HasShards(
+                    view.group(),
+                    view.shardGroups(),
+                    new Groups(client, new ShardViews(client.cluster().nodes(), view)));
         }
         return pass(prepare(client.cluster().nodes(), view), receiver);
     }
 
-    static <T> T ofGroup(ClientMain client, String group, Function<Iterator<byte[]>, T> receiver) {
-        ShardViews views =
-                new ShardViews(client.cluster().nodes(), client.cluster().view());
-        if (group.equals(views.main().group())) {
-            return ofCluster(client, true, receiver);
+    private record Groups(ClientMain client, ShardViews views) implements BackupSource.OfGroups {
+        @Override
+        public <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver) {
+            if (group.equals(views.main().group())) {
+                return ofCluster(client, true, receiver);
+            }
+            ShardStatus shard = await(views.list()).shards().stream()
+                    .filter(one -> one.group().equals(group))
+                    .findFirst()
+                    .orElseThrow(() -> Failure.unavailable("no member knows " + group));
+            ClusterView view = LeaderWait.until(
+                    client,
+                    () -> await(views.view(shard)).orElseThrow(() -> Failure.unavailable("none of its nodes answers")),
+                    ClusterView::isLed);
+            return pass(prepare(views.nodes().ofShard(group), view), receiver);
         }
-        ShardStatus shard = await(views.list()).shards().stream()
-                .filter(one -> one.group().equals(group))
-                .findFirst()
-                .orElseThrow(() -> Failure.unavailable("no member knows " + group));
-        ClusterView view = LeaderWait.until(
-                client,
-                () -> await(views.view(shard)).orElseThrow(() -> Failure.unavailable("none of its nodes answers")),
-                ClusterView::isLed);
-        return pass(prepare(views.nodes().ofShard(group), view), receiver);
     }
 
     /**

@@ -243,11 +243,6 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     }
 
     @Override
-    public <T> T downloadBackup(String ofGroup, Function<Iterator<byte[]>, T> receiver) {
-        return BackupPieces.ofGroup(this, ofGroup, receiver);
-    }
-
-    @Override
     public Output output() {
         return terminalContext.output();
     }

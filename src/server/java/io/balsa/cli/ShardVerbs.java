@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion.MoveShards;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Begun;
@@ -173,7 +174,9 @@ final class ShardVerbs {
             throw new Failure(
                     ClientExitCode.UNSAFE,
                     "the group " + view.group() + " keeps no shards",
-                    "leave --group out. If all nodes have raft.shards, the leader's log says why they wait");
+                    ShardSet.mayBeShard(view.group())
+                            ? "leave --group out"
+                            : "if nodes have raft.shards, the leader's log says what they wait for");
         }
         return view;
     }

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  */
 @InternalApi
 public record ShardViews(NodeAdmin nodes, ClusterView main) {
-    private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(3));
+    /** A verb may look at a hundred shards in turn, so it hardly waits for a node that no other hears. */
+    private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(4));
 
     /** Asks the leader of the main group, or else the member with the newest log. */
     public CompletionStage<AdminReply.ShardList> list() {

@@ -65,6 +65,10 @@ final class RunningNode {
         return failure;
     }
 
+    CompletableFuture<Throwable> failureOfShard() {
+        return raft.internals().shards().firstPoison();
+    }
+
     void dropMessages(Address other, boolean drop) {
         MessageFilter.set(system, other, drop);
     }

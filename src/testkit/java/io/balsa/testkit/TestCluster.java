@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.client.Connection;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
+import io.balsa.shard.ShardFailure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -374,7 +375,9 @@ public final class TestCluster implements AutoCloseable {
 
     /** Ends the cluster because a node has ended by itself. Runs on a thread of that node. */
     void failed(TestNode node, Throwable cause) {
-        String message = node + " has ended by itself: " + cause;
+        String message = cause instanceof ShardFailure
+                ? "on " + node + ", " + cause.getMessage()
+                : node + " has ended by itself: " + cause;
         if (!options.allowsFailures && failure.compareAndSet(null, new Failure(message, cause))) {
             clients.forEach(each -> each.runtime().abort(message));
             nodes.forEach(each -> each.process().ifPresent(running -> running.abort(message)));

@@ -174,7 +174,8 @@ public final class TestNode {
         Config config = cluster.config().withValue("raft.node-id", ConfigValueFactory.fromAnyRef(id));
         process = new RunningNode(config, machine);
         machines = code;
-        Future<?> unused = process.failure().thenAccept(cause -> cluster.failed(this, cause));
+        Future<?> unused =
+                process.failure().acceptEither(process.failureOfShard(), cause -> cluster.failed(this, cause));
         filterMessages();
     }
 

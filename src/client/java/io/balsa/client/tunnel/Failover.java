@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.client.link.Endpoint;
 import io.balsa.config.HttpClientSettings;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
@@ -261,7 +262,8 @@ public final class Failover extends Endpoint {
     private void onGreeting(TunnelSocket socket, Frame.State state, long now) {
         if (!target.fits(state.target())) {
             String other = "it belongs to cluster \"" + state.target().cluster() + "\" group \""
-                    + state.target().group() + "\", not to \"" + target.cluster() + "\" \"" + target.group() + "\"";
+                    + state.target().group() + "\", not to \"" + target.cluster() + "\" \"" + target.group() + "\""
+                    + (ShardSet.mayBeShard(target.group()) ? ", and has no such shard" : "");
             search.settle(socket, Optional.of(new ConnectFailure(other, Optional.of(Refusal.FOREIGN))), now);
             socket.close();
             return;

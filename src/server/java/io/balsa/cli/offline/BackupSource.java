@@ -13,17 +13,25 @@ public interface BackupSource {
     <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver);
 
     /** Does the same for one group of a cluster with shards. */
-    <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver);
+    interface OfGroups {
+        <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver);
+    }
 
     /** Names the groups of a cluster, of which each needs a backup of its own. */
     final class HasShards extends RuntimeException {
         private final String main;
         private final List<String> shards;
+        private final OfGroups source;
 
-        public HasShards(String main, List<String> shards) {
+        public HasShards(String main, List<String> shards, OfGroups source) {
             super("this cluster has shards, so its backup is a folder");
             this.main = main;
             this.shards = shards;
+            this.source = source;
+        }
+
+        OfGroups source() {
+            return source;
         }
 
         String main() {

@@ -81,7 +81,7 @@ public final class BackupTools {
                             "name a path that does not exist yet, or save one group with --group NAME");
                 }
                 new BackupFolder(file, console)
-                        .save(groups, group -> checked(writer -> cluster.downloadBackup(group, writer)));
+                        .save(groups, group -> checked(writer -> groups.source().downloadBackup(group, writer)));
             }
         }
 

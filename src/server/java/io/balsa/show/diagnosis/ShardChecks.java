@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.client.NodeAdmin;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.ShardStatus;
+import io.balsa.show.ClusterView;
 import io.balsa.show.ShardViews;
 import io.balsa.show.diagnosis.Finding.Kind;
 import io.balsa.threads.Waits;
@@ -52,6 +53,18 @@ public record ShardChecks(NodeAdmin nodes, Thresholds thresholds, LongSupplier c
                 .thenApply(main::with);
     }
 
+    /** A backup that was restored on too few nodes leaves its shards so. */
+    private static Stream<Finding> tooFewReplicas(ShardStatus shard, ClusterView main) {
+        return main.shardSets().stream()
+                .filter(set ->
+                        set.groups().contains(shard.group()) && shard.wanted().size() < set.replicas())
+                .map(set -> Finding.of(
+                        Kind.ALARM,
+                        "cluster",
+                        "only " + shard.wanted().size() + " of " + set.replicas() + " replicas are placed",
+                        "add members, and run client.sh shard balance"));
+    }
+
     /** A node that answers for the main group is known to listen, so no port is tried. */
     private CompletionStage<List<Found>> examine(ShardStatus shard, ShardViews views) {
         NodeAdmin group = nodes.ofShard(shard.group());
@@ -61,10 +74,11 @@ public record ShardChecks(NodeAdmin nodes, Thresholds thresholds, LongSupplier c
                 new DiagnosisCollector.Questions(group::status, group::condition, listens);
         return new DiagnosisCollector(questions, DiagnosisCollector.TIMEOUT, clock)
                 .examine(views.addresses(shard), thresholds)
-                .thenApply(diagnosis -> diagnosis.findings().stream()
-                        .filter(finding -> !OF_MOVES.contains(finding.kind()))
-                        .map(finding -> new Found(shard.group(), finding))
-                        .toList());
+                .thenApply(
+                        diagnosis -> Stream.concat(diagnosis.findings().stream(), tooFewReplicas(shard, views.main()))
+                                .filter(finding -> !OF_MOVES.contains(finding.kind()))
+                                .map(finding -> new Found(shard.group(), finding))
+                                .toList());
     }
 
     private static List<Finding> merged(List<Found> all, Diagnosis main) {

@@ -49,10 +49,6 @@ final class BackupJobsTest {
     /** A command line whose cluster sends these pieces. */
     @Command(subcommands = BackupTools.class)
     private record Job(Output output, List<Supplier<byte[]>> pieces) implements Console, BackupSource {
-        @Override
-        public <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver) {
-            throw new UnsupportedOperationException("this cluster has no shards");
-        }
 
         @Override
         public <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver) {

@@ -1,0 +1,56 @@
+package io.balsa.it.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.client.Shards;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.StateMachine;
+import io.balsa.testkit.TestCluster;
+import java.io.InputStream;
+import java.io.OutputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+@Tag("light")
+final class ShardedTestClusterIT {
+    /** Fails on every command. */
+    public static final class Failing implements StateMachine {
+        @Override
+        public byte[] apply(long index, byte[] command) {
+            throw new IllegalStateException("boom");
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return query;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+
+    @Test
+    void aMachineThatFailsInAShardFailsTheTest() {
+        try (TestCluster cluster = TestCluster.of(KeyValueMachine::new)
+                .setting("raft.shards.accounts.count", 2)
+                .setting("raft.shards.accounts.state-machine", Failing.class.getName())
+                .start()) {
+            Shards shards = Waiting.served(() -> cluster.client().shards("accounts"));
+            String inspected = cluster.leader().inspect(KeyValueMachine.class, machine -> "main");
+            assertThat(inspected).isEqualTo("main");
+
+            assertThatThrownBy(() -> Waiting.join(shards.all().get(1).submit(new byte[1])))
+                    .hasMessageContaining("the shard accounts-1 has failed");
+
+            assertThatThrownBy(cluster::close)
+                    .isInstanceOf(AssertionError.class)
+                    .hasRootCauseMessage("boom");
+        }
+    }
+}
