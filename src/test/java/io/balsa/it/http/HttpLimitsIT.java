@@ -52,9 +52,10 @@ final class HttpLimitsIT {
         }
     }
 
+    /** On two slow cores the answers take about five seconds, which is the default timeout. */
     @Test
     void manyClientsMayFetchALargeValueAtOnce() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of())) {
+        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.client.timeout", "50 s"))) {
             nodes.start(1);
             nodes.awaitReady(1);
             assertThat(nodes.put(1, "/api/v1/kv/k", "v".repeat(1_000_000)).status())
