@@ -192,7 +192,7 @@ final class ShardLayouts {
             node.recorder().adminRequested(request, "move shards, with none on " + plan.drained());
             return append.test(plan) ? answer : Answers.notReady(request);
         } catch (ShardPlanner.Obstacle obstacle) {
-            return Answers.refused(request, obstacle.getMessage());
+            return obstacle.answer(request);
         }
     }
 

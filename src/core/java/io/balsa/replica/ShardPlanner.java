@@ -10,6 +10,8 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.AdminReply.Begun;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,8 +27,24 @@ import java.util.TreeMap;
 record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Map<String, ShardReport> lastReports) {
     /** Says why there is no plan, and what to do. */
     static final class Obstacle extends Exception {
+        private final boolean mayPass;
+
         Obstacle(String reason) {
+            this(reason, false);
+        }
+
+        Obstacle(String reason, boolean mayPass) {
             super(reason, null, false, false);
+            this.mayPass = mayPass;
+        }
+
+        /** A client repeats its request within its timeout if the obstacle may pass by itself. */
+        AdminReply answer(AdminRequest request) {
+            return new Begun(
+                    request.request(),
+                    0,
+                    Optional.of(mayPass ? Begun.Refusal.NOT_READY : Begun.Refusal.REFUSED),
+                    getMessage());
         }
     }
 
@@ -107,7 +125,7 @@ record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Ma
                 .toList()) {
             Hello.DeclaredShards own = declared.get(member);
             if (own == null) {
-                throw new Obstacle("the leader waits for " + member + ifSilent);
+                throw new Obstacle("the leader waits for " + member + ifSilent, true);
             } else if (!own.sets().contains(set)) {
                 throw new Obstacle(
                         member + " does not declare " + set + ". Give all nodes the same raft.shards, and restart it");

@@ -118,7 +118,10 @@ final class ShardVerbs {
         if (answer instanceof Begun refused) {
             throw refused.refusal().equals(Optional.of(Begun.Refusal.REFUSED))
                     ? new Failure(ClientExitCode.UNSAFE, refused.reason(), "nothing was moved; see shards.md")
-                    : Failure.unavailable("the leader is busy with another change, or has just stepped down");
+                    : Failure.unavailable(
+                            refused.reason().isEmpty()
+                                    ? "the leader is busy with another change, or has just stepped down"
+                                    : refused.reason());
         }
         return (ShardList) answer;
     }

@@ -90,6 +90,10 @@ final class ShardMovesTest {
         assertThat(operator.change(MAIN, removal)).asString().contains("first run client.sh shard drain");
         assertThat(operator.change(FIRST, removal)).asString().contains("is a shard: move it");
 
+        assertThat(operator.ask(MAIN, new AdminQuestion.MoveShards(List.of(), List.of(), false)))
+                .asString()
+                .contains("[NOT_READY], reason=the leader waits for " + node.id());
+
         operator.drain(node);
         operator.awaitWhole(SET.groups());
         cluster.load(LONG_ENOUGH);

@@ -65,7 +65,7 @@ final class ShardedNodesIT {
     void shardsAreServedRepairedSavedDrainedAndRestored() throws Exception {
         prepare("first", 4);
         start();
-        ShownOutput.check("shards.md", "shard list", verb("shard", "list"));
+        ShownOutput.check("shards.md", "shard list", verb("shard", "list"), ShardedNodesIT::withoutReports);
         allWaysReachTheSameShard();
         mistakesAreRefused();
         aNodeThatHasLostItsDiskIsReplaced();
@@ -75,6 +75,13 @@ final class ShardedNodesIT {
         nodes.close();
         threeNodesRestore(backup);
         aShardIsRecovered();
+    }
+
+    /**
+     * Leaves out the columns that a shard's leader reports, which are empty for a moment during each hand-over.
+     */
+    private static String withoutReports(String table) {
+        return table.replaceAll("(?m)^(accounts-\\d) +\\S+ +(\\S+) +\\S+ +(\\S+ MiB|-)", "$1 $2");
     }
 
     private void prepare(String name, int count) throws IOException {
@@ -167,7 +174,7 @@ final class ShardedNodesIT {
     }
 
     private void aDrainedNodeKeepsNothing() throws Exception {
-        ShownOutput.check("shards.md", "shard drain", verb("shard", "drain", LAST));
+        ShownOutput.check("shards.md", "shard drain", verb("shard", "drain", LAST), ShardedNodesIT::withoutReports);
 
         nodes.await("only main is left", () -> List.of("main")
                 .equals(List.of(nodes.data(LAST).getParent().toFile().list())));
