@@ -153,7 +153,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Returns the clients of a set of {@code raft.shards}; each call returns the same ones. The stage fails with an
+     * Returns the clients of a set of {@code raft.shards}; later calls open no new ones. The stage fails with an
      * {@link UnavailableException} if the cluster has not placed such a set within {@code raft.client.timeout}.
      */
     public CompletionStage<Shards> shards(String set) {
