@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -44,6 +45,26 @@ public final class ReplicaAdmin {
     public ReplicaAdmin(Members members, Duration timeout) {
         this.members = members;
         this.timeout = timeout;
+    }
+
+    /** Returns the same requests, which also pass the answers of each survey to a listener. */
+    public ReplicaAdmin telling(Consumer<Collection<Status>> listener) {
+        return new ReplicaAdmin(new Telling(members, listener), timeout);
+    }
+
+    private record Telling(Members members, Consumer<Collection<Status>> listener) implements Members {
+        @Override
+        public CompletionStage<Collection<Status>> survey() {
+            return members.survey().thenApply(answers -> {
+                listener.accept(answers);
+                return answers;
+            });
+        }
+
+        @Override
+        public CompletionStage<Begun> ask(String address, AdminQuestion request) {
+            return members.ask(address, request);
+        }
     }
 
     /** The proof that a node has accepted a request: its term at that time, and {@link Begun#index}. */

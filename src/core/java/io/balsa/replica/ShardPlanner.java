@@ -48,14 +48,20 @@ record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Ma
         }
     }
 
-    /** Returns the layouts with one more set. If its shards exist, their leaders say where they are.
-     * @param ofMain what the state of the main group takes */
+    /**
+     * Returns the layouts with one more set. If its shards exist, their leaders say where they are, and members may
+     * be down.
+     *
+     * @param ofMain what the state of the main group takes
+     */
     Sharding place(ShardSet set, SortedMap<NodeId, Long> founders, Usage ofMain) throws Obstacle {
         Sharding now = map.sharding();
-        SortedMap<NodeId, String> zones = zones(set, List.of(), ", because all members must be up");
-        if (declared.values().stream().anyMatch(node -> node.stored().contains(set.name()))) {
+        if (declared.values().stream()
+                .anyMatch(node ->
+                        node.stored().contains(set.name()) && node.sets().contains(set))) {
             return now.placing(found(set));
         }
+        SortedMap<NodeId, String> zones = zones(set, List.of(), ", because all members must be up");
         zones.keySet().removeAll(now.drained());
         requireEnough(set, zones);
         Sharding next =

@@ -35,7 +35,13 @@ record MemberShards(ClientMain client, ClusterView main) {
      * @return the shards in which the old folder may still have the vote
      */
     List<String> renew(String member) {
-        return LeaderWait.until(client, () -> askToRenew(member), List::isEmpty);
+        try {
+            return LeaderWait.until(client, () -> askToRenew(member), List::isEmpty);
+        } catch (Failure noList) {
+            // The main group may need this very member before it can list the shards.
+            client.output().remark(noList.getMessage());
+            return main.shardGroups();
+        }
     }
 
     private List<String> askToRenew(String member) {

@@ -21,7 +21,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -49,14 +51,18 @@ final class ReplicaVerbs {
 
         @Override
         void run(ClientMain client) {
-            Verification result = awaitWork(client.cluster().replicas().verify(wait));
+            Set<ShardSet> sets = ConcurrentHashMap.newKeySet();
+            Verification result = awaitWork(client.cluster()
+                    .replicas()
+                    .telling(answers -> answers.forEach(node -> sets.addAll(node.shards())))
+                    .verify(wait));
             client.print(ReplicaAnswers.verified(result));
             if (client.format() == Answer.Format.TEXT) {
                 ReplicaAnswers.notCompared(result).ifPresent(client.output()::remark);
             }
             List<Failure> failures = new ArrayList<>(result.isSound() ? List.of() : List.of(found(result)));
             try {
-                if (client.namedGroup().isEmpty()) {
+                if (client.namedGroup().isEmpty() && !sets.isEmpty()) {
                     verifyShards(client, failures);
                 }
             } catch (Failure unknown) {

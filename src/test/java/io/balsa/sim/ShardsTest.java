@@ -6,6 +6,7 @@ import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.monitor.Health;
+import io.balsa.protocol.Rpc;
 import io.balsa.shard.ShardHealth;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.server.SimEnvironment;
@@ -155,6 +156,29 @@ final class ShardsTest {
         cluster.awaitServed(SET.groups());
         assertThat(cluster.nodes().get(0).layouts())
                 .containsExactly(new ShardLayout(SET, moved.shards(), new TreeMap<>()));
+    }
+
+    @Test
+    void aNewMainGroupFindsTheShardsWhileAMemberIsDown() {
+        ShardLayout before = cluster.found();
+        cluster.nodes().forEach(node -> node.lose(SimEnvironment.GROUP::equals));
+        cluster.load(LONG_ENOUGH);
+        cluster.bootAll();
+        cluster.nodes()
+                .forEach(node -> node.drop(message ->
+                        message instanceof Rpc rpc && rpc.sender().group().equals(SET.group(0))));
+        cluster.load(LONG_ENOUGH);
+        assertThat(cluster.nodes().get(0).layouts())
+                .as("while a shard has no leader")
+                .isEmpty();
+
+        cluster.nodes().get(1).kill();
+        cluster.load(LONG_ENOUGH);
+        cluster.nodes().forEach(node -> node.drop(any -> false));
+        cluster.load(LONG_ENOUGH);
+
+        assertThat(cluster.nodes().get(0).layouts())
+                .containsExactly(new ShardLayout(SET, before.shards(), new TreeMap<>()));
     }
 
     @Test
