@@ -97,7 +97,10 @@ record BalsaProperties(Mode mode, boolean automatic, Config config, List<Founder
                 .toList();
     }
 
-    /** Returns the section in which a path goes wrong. Members and settings of Pekko may have any name. */
+    /**
+     * Returns the section in which a path goes wrong. Members, sets of shards and settings of Pekko may have any
+     * name.
+     */
     private static Optional<ConfigObject> knownInstead(String path) {
         List<String> keys = ConfigUtil.splitPath(path);
         ConfigObject section = KNOWN;
@@ -106,7 +109,7 @@ record BalsaProperties(Mode mode, boolean automatic, Config config, List<Founder
             if (!(section.get(key) instanceof ConfigObject inner)) {
                 return section.containsKey(key) && index == keys.size() - 1 ? Optional.empty() : Optional.of(section);
             }
-            if (key.equals("peers") || key.equals("pekko") || key.endsWith("-dispatcher")) {
+            if (List.of("peers", "shards", "pekko").contains(key) || key.endsWith("-dispatcher")) {
                 return Optional.empty();
             }
             section = inner;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,6 +43,9 @@ final class SourceReader {
     /** The other variables for a Service, such as {@code BALSA_PEERS_SERVICE_HOST}, as keys in a section. */
     private static final Pattern OF_SERVICE =
             Pattern.compile("(.*-)?(service-host|service-port(-.*)?|port-\\d+-(tcp|udp|sctp)-(proto|port|addr))");
+
+    /** The name of a set of shards, and one of its keys in any of Spring's spellings. */
+    private static final Pattern OF_SET = Pattern.compile("(.+)[.-](count|replicas|state[_-]?[mM]achine)");
 
     private static final String PEERS = "raft.peers";
     private static final List<String> BY_MEMBER = List.of(PEERS, "raft.http.peers");
@@ -168,10 +172,19 @@ final class SourceReader {
         List<String> elements = IntStream.range(from, name.getNumberOfElements())
                 .mapToObj(index -> name.getElement(index, Form.ORIGINAL))
                 .toList();
-        List<String> keys = path.endsWith(".peers") ? List.of(String.join(variables ? "-" : ".", elements)) : elements;
+        List<String> keys = keysBelow(path, elements);
         if (!variables || !OF_SERVICE.matcher(String.join("-", elements)).matches()) {
             property(name).ifPresent(own -> set(path + "." + ConfigUtil.joinPath(keys), text(own), own));
         }
+    }
+
+    private List<String> keysBelow(String path, List<String> elements) {
+        String joined = String.join(variables ? "-" : ".", elements);
+        Matcher ofSet = OF_SET.matcher(joined);
+        if (path.equals("raft.shards") && ofSet.matches()) {
+            return List.of(ofSet.group(1), ofSet.group(2).replaceAll("(?i)state.*", "state-machine"));
+        }
+        return path.endsWith(".peers") ? List.of(joined) : elements;
     }
 
     private Stream<ConfigurationPropertyName> descendants(ConfigurationPropertyName name) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Raft;
 import io.balsa.client.BalsaClient;
+import io.balsa.coordination.Coordination;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.spring.it.Probe;
 import java.io.InputStream;
@@ -20,6 +22,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Health, probes and metrics, as Kubernetes and Prometheus get them from the application's own server. */
@@ -113,6 +116,37 @@ final class ActuatorIT {
             assertThat(probe.isUp("health/readiness")).isTrue();
             assertThat(probe.isUp("health/liveness")).isTrue();
         }
+    }
+
+    @Test
+    void shardsServeAndHaveHealthAndMetrics() throws Exception {
+        String[] cluster = {
+            "balsa.cluster-id=test",
+            "balsa.peers.a=" + Apps.address(),
+            "balsa.peers.b=" + Apps.address(),
+            "balsa.peers.c=" + Apps.address(),
+            "balsa.data-dir=" + data,
+            "balsa.client.timeout=60s",
+            "balsa.shards.accounts.count=2",
+            "balsa.shards.accounts.stateMachine=" + KeyValueMachine.class.getName()
+        };
+        try (ConfigurableApplicationContext context = web().properties(cluster).run("--balsa.node-id=a")) {
+            ApplicationContextRunner other = Apps.starter().withPropertyValues(cluster);
+            other.withPropertyValues("balsa.node-id=b").run(b -> other.withPropertyValues("balsa.node-id=c")
+                    .run(c -> assertShards(context.getBean(Raft.class))));
+
+            Apps.await("a shard is down", () -> probe.body("health/balsa").contains("accounts-1 has no leader"));
+        }
+    }
+
+    private void assertShards(Raft raft) throws Exception {
+        try (Coordination acme = Coordination.of(
+                raft.shards("accounts").toCompletableFuture().get().of("acme"))) {
+            assertThat(acme.counter("visits").increment()).isEqualTo(1);
+        }
+        Apps.await("healthy", () -> probe.isUp("health"));
+        Apps.await("metrics of a shard", () -> probe.body("prometheus")
+                .contains("raft_members{cluster=\"test\",group=\"accounts-1\"} 3.0"));
     }
 
     /** The names are those of a node's own server, so its dashboards and alerts work. */

@@ -113,6 +113,20 @@ final class BalsaPropertiesTest {
     }
 
     @Test
+    void aSetOfShardsHasRelaxedNamesToo() throws IOException {
+        variables(Map.of("BALSA_SHARDS_EU_ORDERS_COUNT", "2", "BALSA_SHARDS_EU_ORDERS_STATE_MACHINE", "Shop"));
+        yaml("balsa.shards.accounts: {count: 4, stateMachine: Bank}");
+
+        assertThat(config().getObject("raft.shards").unwrapped())
+                .isEqualTo(Map.of(
+                        "accounts",
+                        Map.of("count", "4", "state-machine", "Bank"),
+                        "eu-orders",
+                        Map.of("count", "2", "state-machine", "Shop")));
+        assertThat(BalsaProperties.of(environment).unknown()).isEmpty();
+    }
+
+    @Test
     void anArgumentWinsOverAVariable() {
         environment.getPropertySources().addLast(new MapPropertySource("arguments", Map.of("balsa.node-id", "own")));
         variables(Map.of("RAFT_NODE_ID", "variable"));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.Raft;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ConnectionSource;
 import io.balsa.config.BadConfigException;
 import io.balsa.coordination.Coordination;
 import io.balsa.it.fixture.CountingMachine;
@@ -85,6 +87,21 @@ final class ExtensionIT {
 
             assertThat(count(Balsa.get(applications.startServed(0)))).isEqualTo(2);
             assertThat(Waiting.join(raft.whenStopped())).isTrue();
+        }
+    }
+
+    @Test
+    void theConfigurationAloneStartsShards() {
+        String settings = "raft.shards.accounts { count = 2, state-machine = io.balsa.it.fixture.CountingMachine }";
+        try (PekkoApplications applications = new PekkoApplications(folder, 3, settings)) {
+            Balsa node = Balsa.get(applications.startFirst(3).get(0));
+            List<BalsaClient> shards =
+                    Waiting.served(() -> node.connection().shards("accounts")).all();
+            shards.forEach(FirstAnswer::await);
+
+            Waiting.join(shards.get(1).submit(COMMAND));
+
+            assertThat(shards).map(ExtensionIT::count).containsExactly(0L, 1L);
         }
     }
 
@@ -195,7 +212,7 @@ final class ExtensionIT {
         return Balsa.get(system).raft();
     }
 
-    private static long count(Balsa balsa) {
+    private static long count(ConnectionSource balsa) {
         return CountingMachine.number(
                 Waiting.join(balsa.connection().read(COMMAND)).reply());
     }
