@@ -44,6 +44,13 @@ groups:
         annotations:
           summary: "{{ $value }} shards of cluster {{ $labels.cluster }} have no leader"
           description: "Their keys cannot be used. Run: client.sh shard list."
+      - alert: BalsaShardLacksReplicas
+        expr: min by (job, namespace, app, cluster, group) (raft_shards_underplaced) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} shards of cluster {{ $labels.cluster }} were restored on too few nodes"
+          description: "The loss of one disk may lose their data. Add members, and run: client.sh shard balance."
       - alert: BalsaLeaderUnknown
         expr: raft_leader_known == 0
         for: 30s

@@ -411,3 +411,17 @@ tests:
             exp_annotations:
               summary: 2 shards of cluster a have no leader
               description: 'Their keys cannot be used. Run: client.sh shard list.'
+
+  - name: shards that stay on too few nodes after a restore are found
+    interval: 1m
+    input_series:
+      - {series: 'raft_shards_underplaced{job="balsa",instance="a1",cluster="a",group="main"}', values: '4x9'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: BalsaShardLacksReplicas, exp_alerts: []}
+      - eval_time: 6m
+        alertname: BalsaShardLacksReplicas
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, cluster: a, group: main}
+            exp_annotations:
+              summary: 4 shards of cluster a were restored on too few nodes
+              description: 'The loss of one disk may lose their data. Add members, and run: client.sh shard balance.'

@@ -46,6 +46,7 @@ final class EmbeddedNode implements Guardian.Owner {
 
     private final NodeConfig config;
     private final NodeView view;
+    private final LocalShards shards;
     private final RequestQueue requestQueue;
     private final Optional<Consumer<RaftEvent>> listener;
     private final CompletableFuture<ActorRef<RaftClient.Command>> client = new CompletableFuture<>();
@@ -61,10 +62,15 @@ final class EmbeddedNode implements Guardian.Owner {
      * @param listener of the events of the server
      */
     EmbeddedNode(
-            Guardian.Setup setup, RequestQueue requestQueue, Config network, Optional<Consumer<RaftEvent>> listener) {
+            Guardian.Setup setup,
+            LocalShards shards,
+            RequestQueue requestQueue,
+            Config network,
+            Optional<Consumer<RaftEvent>> listener) {
         this.listener = listener;
         this.config = setup.config();
         this.view = setup.view();
+        this.shards = shards;
         this.requestQueue = requestQueue;
         this.system = ActorSystemStarter.start(
                 Guardian.create(setup, this),
@@ -79,7 +85,7 @@ final class EmbeddedNode implements Guardian.Owner {
         return system;
     }
 
-    NodeInternals internals(LocalShards shards) {
+    NodeInternals internals() {
         return new NodeInternals(system, failed, view, shards);
     }
 
@@ -141,7 +147,7 @@ final class EmbeddedNode implements Guardian.Owner {
 
     @Override
     public Optional<ActorRef<?>> spawnClient(ActorContext<?> guardian, ActorRef<RaftMessage> server) {
-        LocalFirstDialer dialer = new LocalFirstDialer(config.settings(), server, view::target);
+        LocalFirstDialer dialer = new LocalFirstDialer(config.settings(), server, view::target, shards::positionOf);
         RaftClient.Setup setup = new RaftClient.Setup(
                 new Target(config.settings().clusterId(), config.settings().group()),
                 dialer.endpoints(),

@@ -60,16 +60,16 @@ public final class Raft implements BalsaClient, AutoCloseable {
 
     private final EmbeddedNode node;
     private final NodeView view;
-    private final LocalShards shards;
+
     private final CompletableFuture<Connection> connection;
     private final CompletionStage<Void> ended;
     private final ShutdownHook hook;
     private volatile boolean closed;
 
-    private Raft(EmbeddedNode node, NodeView view, LocalShards shards, CompletableFuture<Connection> connection) {
+    private Raft(EmbeddedNode node, NodeView view, CompletableFuture<Connection> connection) {
         this.node = node;
         this.view = view;
-        this.shards = shards;
+
         this.connection = connection;
         this.ended = ActorSystemStarter.whenEnded(node.system()).thenRun(this::onEnded);
         this.hook = new ShutdownHook(node, connection);
@@ -143,8 +143,8 @@ public final class Raft implements BalsaClient, AutoCloseable {
                 environment.view(),
                 http.map(provider -> provider.prepare(node, environment, shards)));
         Config system = GroupDispatchers.addTo(network, node);
-        EmbeddedNode started = new EmbeddedNode(setup, requestQueue, system, listener);
-        Raft raft = new Raft(started, environment.view(), shards, connect(started.whenRecovered(), requestQueue));
+        EmbeddedNode started = new EmbeddedNode(setup, shards, requestQueue, system, listener);
+        Raft raft = new Raft(started, environment.view(), connect(started.whenRecovered(), requestQueue));
         if (node.actorSystemConfig().getBoolean(BY_HOOK)) {
             raft.hook.register();
         }
@@ -265,7 +265,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
     /** Returns what the test kit needs to inject faults into this server, and a framework to watch it. */
     @InternalApi
     public NodeInternals internals() {
-        return node.internals(shards);
+        return node.internals();
     }
 
     private void onEnded() {

@@ -51,7 +51,7 @@ final class ShutdownHook {
                 .thenCompose(over -> closeWhenAwaited)
                 .thenAcceptAsync(Runnable::run, OwnThreads.CALLBACKS);
         Waits.uninterruptibly(
-                connection.thenCompose(open -> open.runtime().releaseSession()), EmbeddedNode.CLIENT_CLOSE_TIMEOUT);
+                connection.thenCompose(open -> open.runtime().releaseSessions()), EmbeddedNode.CLIENT_CLOSE_TIMEOUT);
         node.resign();
         node.flushLog();
     }

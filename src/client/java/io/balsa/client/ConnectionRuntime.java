@@ -212,11 +212,12 @@ public final class ConnectionRuntime {
     }
 
     /**
-     * Closes the client's own session when all requests are answered, so that the cluster need not keep it. A later
-     * command opens another one.
+     * Closes the client's own session when all requests are answered, so that the cluster need not keep it, and
+     * does the same in each shard. A later command opens another one.
      */
-    public CompletionStage<Long> releaseSession() {
-        return sendDirect(transport::releaseSession);
+    public CompletionStage<Void> releaseSessions() {
+        CompletionStage<Long> own = sendDirect(transport::releaseSession);
+        return CompletableFuture.allOf(own.toCompletableFuture(), shards.releaseSessions());
     }
 
     boolean isClosed() {

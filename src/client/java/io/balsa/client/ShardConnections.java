@@ -77,14 +77,17 @@ final class ShardConnections {
                 .toList();
     }
 
+    CompletableFuture<Void> releaseSessions() {
+        return CompletableFuture.allOf(all().stream()
+                .map(shard -> shard.releaseSessions().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Waits up to half a second for outstanding answers, closes the sessions, and ends the connections. */
     void close() {
         List<ConnectionRuntime> shards = all();
         shards.forEach(shard -> shard.requestQueue().beginOrderlyClose());
-        CompletableFuture<?>[] released = shards.stream()
-                .map(shard -> shard.releaseSession().toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
-        Waits.uninterruptibly(CompletableFuture.allOf(released), SESSION_TIMEOUT);
+        Waits.uninterruptibly(releaseSessions(), SESSION_TIMEOUT);
         shards.forEach(shard -> shard.abort(shard.closedReason()));
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.link.Dialer;
 import io.balsa.client.link.LocalLink;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +23,12 @@ final class ShardClients {
     private final List<String> nodes;
     private final Map<RequestQueue, ActorRef<RaftClient.Command>> clients = new HashMap<>();
 
-    /** Leaves out the target that the client inside a node gets from its dialer, because that is the main group. */
     record ShardDialer(Dialer dialer) implements Dialer {
+        @Override
+        public Target target(Target configured) {
+            return dialer.target(configured);
+        }
+
         @Override
         public Link dial(String address, ActorContext<?> client) {
             Link link = dialer.dial(address, client);

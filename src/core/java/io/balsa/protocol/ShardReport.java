@@ -1,15 +1,19 @@
 package io.balsa.protocol;
 
 import io.balsa.InternalApi;
+import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardOrder;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
 
 /**
  * What the server of a shard says about it. The greetings of the main group carry the reports of leaders to all
  * nodes.
  *
- * @param history the id of its history; 0 while its log is empty
+ * @param position the newest entry that it knows as committed, with its history
  * @param order the newest one in its log
  * @param carriedOut whether the nodes of that order are its only members, all vote, and that is committed
  * @param silent the members that it does not hear with the folder that it knows them by
@@ -22,7 +26,7 @@ public record ShardReport(
         String group,
         NodeId node,
         long term,
-        long history,
+        Optional<HistoryTag.Claim> position,
         ShardOrder order,
         boolean carriedOut,
         List<NodeId> voters,
@@ -36,6 +40,30 @@ public record ShardReport(
         voters = List.copyOf(voters);
         silent = List.copyOf(silent);
         alarms = List.copyOf(alarms);
+    }
+
+    /** Whether the shard has come to rest without this node. */
+    public boolean hasLeft(NodeId other) {
+        return carriedOut && !order.nodes().contains(other);
+    }
+
+    /**
+     * Chooses between two servers that both claim to lead a shard. Usually one of them has just been deposed. But
+     * it may be an old copy of a former replica, or a node that was recovered without need, and their terms say
+     * nothing.
+     *
+     * @param followed the report that was chosen last
+     */
+    public static BinaryOperator<ShardReport> choice(Optional<ShardReport> followed) {
+        return BinaryOperator.maxBy(Comparator.comparing((ShardReport report) ->
+                        followed.flatMap(ShardReport::historyId).equals(report.historyId()))
+                .thenComparingLong(report -> report.order.revision())
+                .thenComparing(ShardReport::carriedOut)
+                .thenComparingLong(ShardReport::term));
+    }
+
+    private Optional<Long> historyId() {
+        return position.map(claim -> claim.history().id());
     }
 
     /** Returns the nodes of the order that count toward no majority now. */

@@ -14,14 +14,12 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.state.HostedShards;
 import io.balsa.role.state.Node;
 import io.balsa.storage.FolderRefusedException;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -114,7 +112,9 @@ final class ShardLayouts {
         Map<String, ShardReport> leaders = new TreeMap<>();
         heard().values().forEach(member -> member.led()
                 .forEach(report -> leaders.merge(
-                        report.group(), report, BinaryOperator.maxBy(Comparator.comparingLong(ShardReport::term)))));
+                        report.group(),
+                        report,
+                        ShardReport.choice(Optional.ofNullable(lastReports.get(report.group()))))));
         boolean committed =
                 newest().equals(node.committedConfiguration().decisions().sharding());
         return new ShardMap(newest(), committed, node.configuration().members(), node.storageId(), leaders);

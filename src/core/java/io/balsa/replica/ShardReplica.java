@@ -16,6 +16,7 @@ import io.balsa.role.state.HostedShards;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -118,23 +119,41 @@ final class ShardReplica {
     }
 
     void report(List<Alarm> alarms) {
+        Map<NodeId, String> addresses = host.addresses();
+        Optional<NodeId> successor = host.successor().filter(addresses::containsKey);
+        node.peers().endSeeking();
+        successor.ifPresent(leader -> node.peers().seek(leader, addresses.get(leader)));
         Configuration now = node.configuration();
         Usage usage = applied.usage();
         boolean isCommitted = node.log().configurationIndex() <= node.commitIndex();
-        host.report(new ShardReport(
-                node.settings().group(),
-                node.id(),
-                node.currentTerm(),
-                node.log().isEmpty() ? 0 : node.history().history().id(),
-                logged().orElseGet(host::order),
-                isCommitted && logged().filter(this::hasMembersOf).isPresent(),
-                now.members().keySet().stream().filter(now::isVoter).toList(),
-                now.members().keySet().stream().filter(this::isSilent).toList(),
-                applied.get(),
-                applied.generation(),
-                usage.usedBytes(),
-                usage.onDisk().usedBytes(),
-                alarms.stream().filter(Alarm::critical).map(Alarm::name).toList()));
+        host.report(
+                new ShardReport(
+                        node.settings().group(),
+                        node.id(),
+                        node.currentTerm(),
+                        node.history().position(),
+                        logged().orElseGet(host::order),
+                        isCommitted && logged().filter(this::hasMembersOf).isPresent(),
+                        now.members().keySet().stream().filter(now::isVoter).toList(),
+                        now.members().keySet().stream().filter(this::isSilent).toList(),
+                        applied.get(),
+                        applied.generation(),
+                        usage.usedBytes(),
+                        usage.onDisk().usedBytes(),
+                        alarms.stream().filter(Alarm::critical).map(Alarm::name).toList()),
+                successor.filter(this::isContinuedBy).isPresent());
+    }
+
+    /**
+     * After a forced recovery, or when other replicas were set back to old copies, this folder may have the only
+     * copy of some commands. The greetings compare the two logs, and raise the alarm if they have parted.
+     */
+    private boolean isContinuedBy(NodeId leader) {
+        return node.history().isBlank()
+                || (node.peers().knows(leader)
+                        && node.otherHistories().differenceOf(leader).isEmpty()
+                        && node.peers().link(leader).appliedInSameHistory()
+                                >= Math.max(1, node.history().committed()));
     }
 
     private boolean isSilent(NodeId member) {

@@ -20,7 +20,7 @@ final class LocalShard implements HostedShards.OfShard {
     private volatile boolean full;
 
     /** @param at monotonic, ns */
-    private record Reported(ShardReport report, boolean leads, long at) {}
+    private record Reported(ShardReport report, boolean leads, boolean isContinued, long at) {}
 
     LocalShard(LocalShards all, Assignment saved) {
         this.all = all;
@@ -48,6 +48,11 @@ final class LocalShard implements HostedShards.OfShard {
         return last.map(Reported::report);
     }
 
+    /** Whether the {@link #successor} has all that is committed here. */
+    boolean isContinued() {
+        return last.filter(Reported::isContinued).isPresent();
+    }
+
     /** Returns the last report if the server leads, and has not hung since this moment. */
     Optional<ShardReport> reportAsLeader(long since) {
         return last.filter(one -> one.leads() && view.isLeader() && one.at() - since >= 0)
@@ -70,8 +75,16 @@ final class LocalShard implements HostedShards.OfShard {
     }
 
     @Override
-    public void report(ShardReport report) {
-        last = Optional.of(new Reported(report, view.isLeader(), all.nanos()));
+    public Optional<NodeId> successor() {
+        return all.map()
+                .leader(saved.group())
+                .filter(leader -> leader.hasLeft(all.settings().nodeId()))
+                .map(ShardReport::node);
+    }
+
+    @Override
+    public void report(ShardReport report, boolean isContinued) {
+        last = Optional.of(new Reported(report, view.isLeader(), isContinued, all.nanos()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.shard;
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.measure.Measures;
+import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Hello;
@@ -14,9 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The shards that run in this process, and what its main group knows of all others. Any thread may read it. */
@@ -26,6 +29,7 @@ public final class LocalShards {
     private final NodeShards declared;
     private final LongSupplier nanos;
     private final Map<String, LocalShard> running = new ConcurrentSkipListMap<>();
+    private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private volatile ShardMap map = ShardMap.EMPTY;
 
@@ -58,9 +62,34 @@ public final class LocalShards {
 
     /** Returns the probable leader of a shard. A replica here knows a new one sooner than the main group. */
     public Optional<NodeId> leaderOf(String group) {
+        return replicaOf(group).flatMap(shard -> shard.view().leader()).or(() -> map.leader(group)
+                .map(ShardReport::node));
+    }
+
+    /**
+     * Returns the history of a shard that this node's clients keep to: that of its replica, or else that of the
+     * last leader that has reported.
+     */
+    public Optional<HistoryTag.Claim> positionOf(String group) {
+        return replicaOf(group)
+                .flatMap(shard -> shard.view().target().position())
+                .or(() -> Optional.ofNullable(positions.get(group)));
+    }
+
+    private Optional<LocalShard> replicaOf(String group) {
         return Optional.ofNullable(running.get(group))
-                .flatMap(shard -> shard.view().leader())
-                .or(() -> map.leader(group).map(ShardReport::node));
+                .filter(shard -> shard.successor().isEmpty());
+    }
+
+    /** Returns the shards that are placed on fewer nodes than their set has replicas, as after a restore. */
+    List<String> underplaced() {
+        return map.sharding().layouts().stream()
+                .flatMap(layout -> IntStream.range(0, layout.set().count())
+                        .filter(shard ->
+                                layout.shards().get(shard).wanted().nodes().size()
+                                        < layout.set().replicas())
+                        .mapToObj(layout.set()::group))
+                .toList();
     }
 
     /** Returns the generation of a shard, or an older one. */
@@ -107,6 +136,8 @@ public final class LocalShards {
             @Override
             public void show(ShardMap newest) {
                 map = newest;
+                newest.leaders()
+                        .forEach((group, leader) -> leader.position().ifPresent(known -> positions.put(group, known)));
                 listener.accept(newest);
             }
         };

@@ -47,10 +47,8 @@ public record ShardHealth(LocalShards shards, long maxLag) {
         Stream<String> full = shards.running().entrySet().stream()
                 .filter(own -> own.getValue().isFull())
                 .map(own -> "the disk has no room for " + own.getKey());
-        Stream<String> tooFew = map.sharding().layouts().stream()
-                .filter(layout -> layout.replicas().stream()
-                        .anyMatch(nodes -> nodes.size() < layout.set().replicas()))
-                .map(layout -> layout.set().name() + " has too few replicas: run client.sh shard balance");
+        Stream<String> tooFew = shards.underplaced().stream()
+                .map(group -> group + " has too few replicas: run client.sh shard balance");
         return check(
                 "shards",
                 "all shards have a leader and no alarm",

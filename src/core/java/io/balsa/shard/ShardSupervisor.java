@@ -42,7 +42,6 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private Assignment newest;
     private Optional<ActorRef<RaftMessage>> server = Optional.empty();
     private boolean leaving;
-    private boolean hasWarned;
 
     sealed interface Command {}
 
@@ -163,26 +162,9 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
      * an order that it has saved, and that would be newer than this one.
      */
     private boolean isLeftBy(ShardReport leader, LocalShard own) {
-        boolean isElsewhere = leader.carriedOut()
-                && !leader.order().nodes().contains(servers.node().settings().nodeId());
+        boolean isElsewhere = leader.hasLeft(servers.node().settings().nodeId());
         boolean isCurrent = leader.order().revision() >= own.order().revision();
-        return isElsewhere
-                && isCurrent
-                && own.lastReport()
-                        .filter(report -> hasHistoryOf(leader, report))
-                        .isPresent();
-    }
-
-    /** After a forced recovery, a folder of another history may have the only copy of some commands. */
-    private boolean hasHistoryOf(ShardReport leader, ShardReport own) {
-        boolean same = own.history() == 0 || own.history() == leader.history();
-        if (!same && !hasWarned) {
-            hasWarned = true;
-            log.warn(
-                    "The shard is on {}, but its folder here has another history, and stays; see shards.md",
-                    leader.order().nodes());
-        }
-        return same;
+        return isElsewhere && isCurrent && own.isContinued();
     }
 
     private Behavior<Command> delete() {

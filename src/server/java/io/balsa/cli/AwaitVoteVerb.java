@@ -72,7 +72,8 @@ final class AwaitVoteVerb extends Verb {
         set.ifPresent(found -> join(client, rule, full));
         // The leader lists a node with an empty volume as a voter too, but that node never catches up.
         return shrinking.isEmpty()
-                && rule.voters().stream().anyMatch(voter -> voter.id().equals(id) && rule.hasCaughtUp(voter));
+                && rule.voters().stream().anyMatch(voter -> voter.id().equals(id) && rule.hasCaughtUp(voter))
+                && new MemberShards(client, led.get()).completeRestore();
     }
 
     /** Promotes the node only when it has caught up, because a change that waits for that holds up all others. */

@@ -2,10 +2,12 @@ package io.balsa.cli;
 
 import static io.balsa.cli.failure.Blocking.await;
 
+import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.Survey;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.show.ClusterView;
 import io.balsa.show.ShardViews;
 import java.util.LinkedHashMap;
@@ -64,6 +66,31 @@ record MemberShards(ClientMain client, ClusterView main) {
                 && node.seen().filter(Survey::isHeard).isEmpty();
     }
 
+    /**
+     * Asks once for the replicas that a restore on too few nodes has left out, if there are enough members now.
+     *
+     * @return false if it is worth asking again
+     */
+    boolean completeRestore() {
+        try {
+            if (ShardVerbs.list(client, main).shards().stream().anyMatch(this::canGetMoreReplicas)) {
+                return !ShardVerbs.plan(client, new AdminQuestion.MoveShards(List.of(), List.of(), false))
+                        .changed();
+            }
+            return true;
+        } catch (Failure failure) {
+            client.output().remark("shard balance: " + failure.getMessage());
+            return failure.exitCode() == ClientExitCode.UNSAFE;
+        }
+    }
+
+    private boolean canGetMoreReplicas(ShardStatus shard) {
+        return main.shardSets().stream()
+                .filter(set -> set.groups().contains(shard.group()))
+                .anyMatch(set ->
+                        shard.wanted().size() < set.replicas() && main.nodes().size() >= set.replicas());
+    }
+
     /** Asks once that these members be drained, and returns whether they are. */
     boolean drain(List<String> members) {
         if (!main.hasShards()) {
@@ -81,7 +108,7 @@ record MemberShards(ClientMain client, ClusterView main) {
         } catch (Failure failure) {
             client.output()
                     .remark("shard drain " + String.join(" ", members) + ": " + failure.getMessage()
-                            + ". To give the removal up, raise replicas again");
+                            + ". To give the removal up, raise replicas again, and run shard balance --include");
         }
         return false;
     }

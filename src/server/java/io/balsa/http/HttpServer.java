@@ -185,7 +185,8 @@ public final class HttpServer {
             String name) {
         NodeConfig config = node.config();
         Settings settings = config.settings();
-        LocalFirstDialer dialer = new LocalFirstDialer(settings, server, node.view()::target);
+        LocalFirstDialer dialer =
+                new LocalFirstDialer(settings, server, node.view()::target, node.shards()::positionOf);
         Target target = new Target(settings.clusterId(), settings.group());
         RaftClient.Setup setup = new RaftClient.Setup(
                 target,

@@ -31,7 +31,7 @@ final class SampleMessages {
             "accounts-7",
             NODES.get(0),
             1,
-            2,
+            Optional.of(new HistoryTag.Claim(History.founded(2), Lineage.NONE, 4)),
             new ShardOrder(3, NODES),
             true,
             NODES,

@@ -18,6 +18,7 @@ import io.balsa.protocol.reply.ShardStatus;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,7 +54,19 @@ final class ShardPlannerTest {
         leaders.put(
                 group,
                 new ShardReport(
-                        group, NODES.get(0), 1, 1, FIRST, true, FIRST.nodes(), silent, 1, 0, 2 * MIB, 0, List.of()));
+                        group,
+                        NODES.get(0),
+                        1,
+                        Optional.empty(),
+                        FIRST,
+                        true,
+                        FIRST.nodes(),
+                        silent,
+                        1,
+                        0,
+                        2 * MIB,
+                        0,
+                        List.of()));
     }
 
     private ShardMap map() {

@@ -8,6 +8,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Rpc;
 import io.balsa.shard.ShardHealth;
@@ -235,6 +236,30 @@ final class ShardMovesTest {
         cluster.load(LONG_ENOUGH);
 
         assertThat(replicas.get(1).storedShards()).containsExactly(FIRST);
+    }
+
+    /** The copies have the id of the true history. No command is sent to them, because they would apply it. */
+    @Test
+    void aDrainKeepsTheOnlyCopyOfWhatTwoOldCopiesHaveForgotten() {
+        cluster.load(Duration.ofSeconds(1));
+        List<Runnable> setBack = replicas.subList(1, 3).stream()
+                .map(one -> one.snapshotOf(FIRST::equals))
+                .toList();
+        cluster.load(LONG_ENOUGH);
+        cluster.nodes().forEach(one -> one.drop(message -> message instanceof ClientRequest));
+        node.kill();
+        setBack.forEach(Runnable::run);
+        replicas.subList(1, 3).forEach(ShardedNode::boot);
+        operator.drain(replicas.toArray(ShardedNode[]::new));
+        operator.awaitWhole(List.of(FIRST));
+
+        node.boot();
+        cluster.load(LONG_ENOUGH);
+
+        assertThat(node.storedShards()).contains(FIRST);
+        assertThat(new ShardHealth(node.shards(), 1000).health())
+                .asString()
+                .contains(FIRST + " has the alarm other-history");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.client.link;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.model.HistoryTag;
 import io.balsa.model.HostName;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
@@ -9,6 +10,8 @@ import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.link.Link;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -17,9 +20,14 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * Connects a client that is in the same process as one of the servers.
  *
  * @param own returns the cluster and the history of that server
+ * @param shards returns the history that this node knows of a shard
  */
 @InternalApi
-public record LocalFirstDialer(Settings settings, ActorRef<RaftMessage> server, Supplier<Target> own)
+public record LocalFirstDialer(
+        Settings settings,
+        ActorRef<RaftMessage> server,
+        Supplier<Target> own,
+        Function<String, Optional<HistoryTag.Claim>> shards)
         implements Dialer {
 
     /** Returns the addresses of all servers, the one in this process first. */
@@ -34,7 +42,9 @@ public record LocalFirstDialer(Settings settings, ActorRef<RaftMessage> server, 
 
     @Override
     public Target target(Target configured) {
-        return own.get();
+        return configured.group().equals(settings.group())
+                ? own.get()
+                : new Target(configured.cluster(), configured.group(), shards.apply(configured.group()));
     }
 
     @Override

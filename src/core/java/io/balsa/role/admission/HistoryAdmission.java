@@ -35,7 +35,11 @@ final class HistoryAdmission {
     boolean admits(Hello hello) {
         NodeId peer = hello.sender().from();
         hello.sender().history().ifPresentOrElse(tag -> compare(peer, tag), () -> compareOlderVersion(hello));
-        return others.differenceOf(peer).isEmpty();
+        boolean same = others.differenceOf(peer).isEmpty();
+        if (same) {
+            node.peers().link(peer).onSameHistory(hello);
+        }
+        return same;
     }
 
     /**

@@ -54,6 +54,7 @@ public final class PeerLink {
     private boolean untagged;
     private long fingerprint;
     private Optional<Hello> lastHello = Optional.empty();
+    private long appliedInSameHistory;
 
     /**
      * @param tags makes the history tag of a message. Its argument tells whether the peer already has a given
@@ -96,6 +97,19 @@ public final class PeerLink {
     public void onTag(Optional<HistoryTag> tag) {
         untagged = tag.isEmpty();
         fingerprint = untagged ? 0 : tag.get().fingerprint();
+    }
+
+    /**
+     * Notes a greeting whose sender has this server's history, even if it has another data folder than expected.
+     */
+    public void onSameHistory(Hello hello) {
+        appliedInSameHistory =
+                hello.replica().isPresent() ? hello.replica().get().appliedIndex() : 0;
+    }
+
+    /** The index up to which the peer had applied its log at the last {@link #onSameHistory}. */
+    public long appliedInSameHistory() {
+        return appliedInSameHistory;
     }
 
     /** Whether the peer's last message had no tag. */

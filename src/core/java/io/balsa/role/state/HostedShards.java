@@ -40,8 +40,15 @@ public record HostedShards(Optional<OfMain> main, Optional<OfShard> shard) {
         /** The addresses of all nodes, as far as the main group knows them. */
         Map<NodeId, String> addresses();
 
-        /** Called before each round of greetings. */
-        void report(ShardReport report);
+        /** The leader that reports that the shard has left this node. */
+        Optional<NodeId> successor();
+
+        /**
+         * Called before each round of greetings.
+         *
+         * @param isContinued whether the {@link #successor} has shown that it has all that is committed here
+         */
+        void report(ShardReport report, boolean isContinued);
 
         /** Takes the events, because subscribers of the event stream would take them for those of the main group. */
         void hear(RaftEvent event);

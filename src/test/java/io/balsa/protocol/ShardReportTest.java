@@ -1,0 +1,54 @@
+package io.balsa.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.model.History;
+import io.balsa.model.HistoryTag;
+import io.balsa.model.Lineage;
+import io.balsa.model.NodeId;
+import io.balsa.model.ShardOrder;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ShardReportTest {
+    private static final ShardReport RIGHTFUL = report(1, 4, true, 2);
+
+    private static ShardReport report(long history, long revision, boolean carriedOut, long term) {
+        List<NodeId> nodes = List.of(NodeId.of("n1"));
+        Optional<HistoryTag.Claim> position =
+                Optional.of(new HistoryTag.Claim(History.restored(history), Lineage.NONE, 1));
+        return new ShardReport(
+                "accounts-0",
+                nodes.get(0),
+                term,
+                position,
+                new ShardOrder(revision, nodes),
+                carriedOut,
+                nodes,
+                List.of(),
+                1,
+                0,
+                0,
+                0,
+                List.of());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a deposed leader, 1, 4, true, 1",
+        "old copies of former replicas, 1, 3, true, 9",
+        "the same with the newest order, 1, 4, false, 9",
+        "a needless recovery, 2, 4, true, 9"
+    })
+    void aRivalDoesNotDisplaceTheLeader(String name, long history, long revision, boolean carriedOut, long term) {
+        ShardReport rival = report(history, revision, carriedOut, term);
+        BinaryOperator<ShardReport> choice = ShardReport.choice(Optional.of(RIGHTFUL));
+
+        assertThat(List.of(choice.apply(rival, RIGHTFUL), choice.apply(RIGHTFUL, rival)))
+                .as(name)
+                .containsOnly(RIGHTFUL);
+    }
+}
