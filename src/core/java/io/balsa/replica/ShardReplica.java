@@ -4,6 +4,7 @@ import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
@@ -152,8 +153,23 @@ final class ShardReplica {
         return node.history().isBlank()
                 || (node.peers().knows(leader)
                         && node.otherHistories().differenceOf(leader).isEmpty()
-                        && node.peers().link(leader).appliedInSameHistory()
-                                >= Math.max(1, node.history().committed()));
+                        && node.peers()
+                                .link(leader)
+                                .lastOfSameHistory()
+                                .filter(this::coversCommitted)
+                                .isPresent());
+    }
+
+    /** A lineage that does not reach back far enough shows no difference, and so proves nothing. */
+    private boolean coversCommitted(Hello leader) {
+        long committed = node.history().committed();
+        boolean reachesBack = committed == 0
+                || leader.sender()
+                        .history()
+                        .flatMap(HistoryTag::claim)
+                        .map(claim -> claim.lineage().termAt(committed).isPresent())
+                        .orElse(true);
+        return reachesBack && leader.replica().map(Hello.Replica::appliedIndex).orElse(0L) >= Math.max(1, committed);
     }
 
     private boolean isSilent(NodeId member) {

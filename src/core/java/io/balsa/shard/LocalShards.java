@@ -5,6 +5,7 @@ import io.balsa.config.Settings;
 import io.balsa.measure.Measures;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.ShardMap;
@@ -13,6 +14,7 @@ import io.balsa.role.state.HostedShards;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +34,9 @@ public final class LocalShards {
     private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private volatile ShardMap map = ShardMap.EMPTY;
+
+    /** The shards that the layout has only on other nodes. A folder of one may be of an abandoned history. */
+    private volatile Set<String> elsewhere = Set.of();
 
     public LocalShards(Settings settings, NodeShards declared, LongSupplier nanos) {
         this.settings = settings;
@@ -77,8 +82,7 @@ public final class LocalShards {
     }
 
     private Optional<LocalShard> replicaOf(String group) {
-        return Optional.ofNullable(running.get(group))
-                .filter(shard -> shard.successor().isEmpty());
+        return Optional.ofNullable(running.get(group)).filter(shard -> !elsewhere.contains(group));
     }
 
     /** Returns the shards that are placed on fewer nodes than their set has replicas, as after a restore. */
@@ -135,12 +139,28 @@ public final class LocalShards {
 
             @Override
             public void show(ShardMap newest) {
-                map = newest;
-                newest.leaders()
-                        .forEach((group, leader) -> leader.position().ifPresent(known -> positions.put(group, known)));
+                follow(newest);
                 listener.accept(newest);
             }
         };
+    }
+
+    private void follow(ShardMap newest) {
+        if (!newest.sharding().equals(map.sharding())) {
+            Map<String, ShardLayout.Shard> all = newest.sharding().shards();
+            all.values().removeIf(shard -> shard.isOn(settings.nodeId()));
+            elsewhere = all.keySet();
+        }
+        map = newest;
+        newest.leaders().forEach((group, leader) -> leader.position()
+                .ifPresent(known -> positions.merge(group, known, LocalShards::later)));
+    }
+
+    /** A leader on old copies is behind what was reported before. A recovered one has another id. */
+    private static HistoryTag.Claim later(HistoryTag.Claim known, HistoryTag.Claim reported) {
+        return reported.history().hasIdOf(known.history()) && reported.committed() < known.committed()
+                ? known
+                : reported;
     }
 
     private List<ShardReport> led() {

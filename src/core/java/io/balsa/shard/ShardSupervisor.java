@@ -33,6 +33,7 @@ import org.slf4j.Logger;
  */
 final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final int ROUNDS_BEFORE_WARNING = 100;
 
     private final TimerScheduler<Command> timers;
     private final GroupServers servers;
@@ -42,6 +43,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private Assignment newest;
     private Optional<ActorRef<RaftMessage>> server = Optional.empty();
     private boolean leaving;
+    private int roundsKept;
 
     sealed interface Command {}
 
@@ -153,6 +155,11 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
             leaving = true;
             server.ifPresent(getContext()::stop);
             pause();
+        } else if (++roundsKept == ROUNDS_BEFORE_WARNING) {
+            log.warn(
+                    "The shard is on {}, but its folder here stays, because {} has not shown the same log; see shards.md",
+                    leader.order().nodes(),
+                    leader.node());
         }
         return this;
     }

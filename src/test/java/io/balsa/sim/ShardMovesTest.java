@@ -2,6 +2,8 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.model.History;
+import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
@@ -149,7 +151,7 @@ final class ShardMovesTest {
     private void deliverLate(List<Hello> greetings) {
         for (int i = 0; i < 10; i++) {
             greetings.forEach(node::receive);
-            cluster.load(Duration.ofMillis(200));
+            cluster.environment().runtime().runFor(Duration.ofMillis(200));
         }
         node.drop(any -> false);
         operator.awaitWhole(SET.groups());
@@ -236,6 +238,34 @@ final class ShardMovesTest {
         cluster.load(LONG_ENOUGH);
 
         assertThat(replicas.get(1).storedShards()).containsExactly(FIRST);
+        assertThat(replicas.get(1)
+                        .shards()
+                        .positionOf(FIRST)
+                        .orElseThrow()
+                        .history()
+                        .origin())
+                .isEqualTo(History.Origin.RECOVERED);
+    }
+
+    @Test
+    void theClientsOfOtherNodesKeepToWhatWasCommittedBeforeAllReplicasWereSetBack() {
+        List<Runnable> setBack =
+                replicas.stream().map(one -> one.snapshotOf(FIRST::equals)).toList();
+        cluster.load(LONG_ENOUGH);
+        cluster.environment().runtime().runFor(LONG_ENOUGH);
+        HistoryTag.Claim before = node.shards().positionOf(FIRST).orElseThrow();
+
+        setBack.forEach(Runnable::run);
+        cluster.bootAll();
+        cluster.environment().runtime().runFor(LONG_ENOUGH);
+
+        assertThat(cluster.nodes())
+                .filteredOn(other -> !replicas.contains(other))
+                .hasSize(3)
+                .allSatisfy(other -> {
+                    assertThat(other.shards().leaderOf(FIRST)).isPresent();
+                    assertThat(other.shards().positionOf(FIRST)).contains(before);
+                });
     }
 
     /** The copies have the id of the true history. No command is sent to them, because they would apply it. */

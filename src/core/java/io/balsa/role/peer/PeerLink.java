@@ -54,7 +54,7 @@ public final class PeerLink {
     private boolean untagged;
     private long fingerprint;
     private Optional<Hello> lastHello = Optional.empty();
-    private long appliedInSameHistory;
+    private Optional<Hello> lastOfSameHistory = Optional.empty();
 
     /**
      * @param tags makes the history tag of a message. Its argument tells whether the peer already has a given
@@ -103,13 +103,11 @@ public final class PeerLink {
      * Notes a greeting whose sender has this server's history, even if it has another data folder than expected.
      */
     public void onSameHistory(Hello hello) {
-        appliedInSameHistory =
-                hello.replica().isPresent() ? hello.replica().get().appliedIndex() : 0;
+        lastOfSameHistory = Optional.of(hello);
     }
 
-    /** The index up to which the peer had applied its log at the last {@link #onSameHistory}. */
-    public long appliedInSameHistory() {
-        return appliedInSameHistory;
+    public Optional<Hello> lastOfSameHistory() {
+        return lastOfSameHistory;
     }
 
     /** Whether the peer's last message had no tag. */
