@@ -227,6 +227,21 @@ final class ReconfigurationTest {
         assertThat(answer().refusal()).contains(Refusal.NO_QUORUM);
     }
 
+    @Test
+    void aLeaderThatIsReplacedByMistakeStepsDownAsALearner() {
+        follow(N2, 2);
+        follow(N3, 2);
+        tell(new ChangeMembers(TARGET, 1, operator.ref(), Members.renewing("n1")));
+        for (int index = 3; index <= 4; index++) {
+            follow(N2, index);
+            follow(N3, index);
+        }
+
+        assertThat(answer().refusal()).contains(Refusal.LEADERSHIP_LOST);
+        assertThat(server.role()).isEqualTo(Follower.NAME);
+        assertThat(configuration(4).isLearner(NodeId.of("n1"))).isTrue();
+    }
+
     /** "The leader steps down (returns to follower state) once it has committed the C_new log entry" (§6). */
     @Test
     void aLeaderThatIsRemovedLeadsUntilTheNewConfigurationIsCommittedAndDoesNotCountItself() {

@@ -256,6 +256,9 @@ public final class Reconfiguration {
     }
 
     private Verdict judge(PendingChange pendingChange, NodeId newcomer) {
+        if (newcomer.equals(node.id())) {
+            return Verdict.WAIT; // it was told to replace itself, has given up its vote, and steps down next
+        }
         long now = node.clock().now();
         long last = node.log().last().index();
         Progress progress = followers.get(newcomer);
