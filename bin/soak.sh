@@ -2,8 +2,9 @@
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
 # Parts: seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak), rounds
 # (long forms of other tests), spring (all applications with both versions of Boot), fuzz, long-run (real processes under
-# all faults, for LONG_RUN_MINUTES, by default 120, from LONG_RUN_SEED), release (publishes the last commit into a folder,
-# and installs it as users do), kubernetes (needs a cluster and two images: src/test/kubernetes/scenario.sh --help).
+# all faults, for LONG_RUN_MINUTES, by default 120 and then 30 with shards, from LONG_RUN_SEED), release (publishes the
+# last commit into a folder, and installs it as users do), kubernetes (needs a cluster and two images:
+# src/test/kubernetes/scenario.sh --help).
 # Without PART all run except kubernetes, which uses the cluster that kubectl points at.
 # The output of each step is in target/soak, and a failure does not end the run.
 # The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
@@ -23,7 +24,7 @@ for part; do
             exit 2
             ;;
     esac
-    case $part in -*) sed -n '2,9s/^# //p' bin/soak.sh && exit 0 ;; esac
+    case $part in -*) sed -n '2,10s/^# //p' bin/soak.sh && exit 0 ;; esac
 done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- ${parts% kubernetes}
@@ -126,8 +127,11 @@ fuzz() {
 }
 
 long_run() {
-    longer LongRunIT "balsa.longrun.minutes=${LONG_RUN_MINUTES:-120}" "balsa.longrun.seed=${LONG_RUN_SEED:-$(date +%s)}"
-    grep -E '^(the long run is in |FAILED|\| )' target/soak/LongRunIT.log || :
+    seed=balsa.longrun.seed=${LONG_RUN_SEED:-$(date +%s)}
+    longer LongRunIT "balsa.longrun.minutes=${LONG_RUN_MINUTES:-120}" "$seed"
+    verify LongRunIT-shards -Dtest=none -Dit.test=LongRunIT -Dbalsa.longrun.shards=true \
+        "-Dbalsa.longrun.minutes=${LONG_RUN_MINUTES:-30}" "-D$seed"
+    grep -hE '^(the long run is in |FAILED|\| )' target/soak/LongRunIT.log target/soak/LongRunIT-shards.log || :
     step long-run-bug src/test/mutants/mutants.py --long-run never-synced
 }
 

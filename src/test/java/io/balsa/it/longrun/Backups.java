@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Saves a backup under faults, restores it as a node in this process, and looks for what was acknowledged before. */
 final class Backups {
@@ -25,13 +26,15 @@ final class Backups {
             """.formatted(ENDPOINT);
 
     private final Path folder;
+    private final FiveNodes nodes;
     private final Operator operator;
     private final Clients clients;
     private final Vigil vigil;
     private int count;
 
-    Backups(Path folder, Operator operator, Clients clients, Vigil vigil) {
+    Backups(Path folder, FiveNodes nodes, Operator operator, Clients clients, Vigil vigil) {
         this.folder = folder;
+        this.nodes = nodes;
         this.operator = operator;
         this.clients = clients;
         this.vigil = vigil;
@@ -67,18 +70,28 @@ final class Backups {
         Files.writeString(own.resolve("restored.conf"), CONF);
     }
 
-    private static void check(Path own, Map<String, Long> acknowledged) {
-        try (Raft raft = NodesInTestJvm.start(own, "restored", "");
-                Coordination shared = Coordination.of(raft)) {
+    private void check(Path own, Map<String, Long> acknowledged) {
+        try (Raft raft = NodesInTestJvm.start(own, "restored", nodes.shardSettings());
+                Coordination main = Coordination.of(raft)) {
+            List<Coordination> shards =
+                    nodes.shardsOf(raft).stream().map(Coordination::of).toList();
             acknowledged.forEach((key, least) -> {
-                long sum = Waiting.served(shared.counter(key)::getAsync);
+                long sum = Stream.concat(Stream.of(main), shards.stream())
+                        .mapToLong(group -> Waiting.served(group.counter(key)::getAsync))
+                        .max()
+                        .orElseThrow();
                 require(sum >= least, key + " is " + sum + " and not at least " + least + " in " + own);
             });
-            Map<String, String> slots = Waiting.served(shared.map(SlotCheck.MAP)::entriesAsync);
-            require(!slots.isEmpty(), own + " has no slots");
-            slots.forEach((key, value) -> require(
-                    !SlotWorker.versionIn(key, value).equals(SlotWorker.DAMAGED), key + " is damaged in " + own));
+            (shards.isEmpty() ? List.of(main) : shards).forEach(group -> checkSlots(own, group));
+            shards.forEach(Coordination::close);
         }
+    }
+
+    private static void checkSlots(Path own, Coordination group) {
+        Map<String, String> slots = Waiting.served(group.map(SlotCheck.MAP)::entriesAsync);
+        require(!slots.isEmpty(), own + " has no slots");
+        slots.forEach((key, value) ->
+                require(!SlotWorker.versionIn(key, value).equals(SlotWorker.DAMAGED), key + " is damaged in " + own));
     }
 
     private static void require(boolean holds, String otherwise) {

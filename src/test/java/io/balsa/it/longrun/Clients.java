@@ -13,15 +13,20 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * Four programs: an actor client and an HTTP client that read from the leader, and one of each that reads from any
- * node. Each has a session, a watch, and workers of all kinds. The load is low enough for two cores.
+ * Four programs: an actor client and an HTTP client that read from the leader, and one of each that reads from
+ * any node. Each has a session, a watch, and workers of all kinds. The load is low enough for two cores.
+ *
+ * <p>With shards, the lock and one counter of each program stay in the main group. The registers go round the
+ * shards, the feed is in the first one, and each shard has a counter and slots.
  */
 final class Clients implements AutoCloseable {
     static final Duration TIME_TO_LIVE = Duration.ofSeconds(6);
+
+    private static final int PROGRAMS = 4;
 
     private final FiveNodes nodes;
     private final History history;
@@ -51,28 +56,39 @@ final class Clients implements AutoCloseable {
                         nodes.connect(kind, ConfigFactory.parseString("raft.client.read-from = " + readFrom));
                 connections.add(connection);
                 String program = kind.name().toLowerCase(Locale.ROOT) + "-" + readFrom;
-                addProgram(program, Coordination.of(connection, TIME_TO_LIVE), random);
+                addProgram(program, connection, random);
             }
         }
         threads.values().forEach(Thread::start);
     }
 
-    private void addProgram(String program, Coordination shared, SplittableRandom random) {
-        Function<String, Worker.Setting> setting =
-                role -> new Worker.Setting(program + "-" + role, shared, history, random.split());
+    private void addProgram(String program, Connection connection, SplittableRandom random) {
+        BiFunction<String, Coordination, Worker.Setting> setting =
+                (role, group) -> new Worker.Setting(program + "-" + role, group, history, random.split());
+        Coordination main = Coordination.of(connection, TIME_TO_LIVE);
+        List<Coordination> shards =
+                nodes.shardsOf(connection).stream().map(Coordination::of).toList();
+        List<Coordination> data = shards.isEmpty() ? List.of(main) : shards;
         history.stalls().expect(program + "-watch");
-        Waiting.served(() -> FeedWorker.watch(program + "-watch", shared, history));
-        CounterWorker counter = new CounterWorker(setting.apply("counter"));
-        counters.add(counter);
-        add(counter);
-        add(new RegisterWorker(setting.apply("a"), turns));
-        add(new RegisterWorker(setting.apply("b"), turns));
-        add(new SlotWorker(setting.apply("slots")));
-        add(new LockWorker(setting.apply("lock")));
-        add(new FeedWorker(setting.apply("feed")));
+        Waiting.served(() -> FeedWorker.watch(program + "-watch", data.get(0), history));
+        add(new CounterWorker(setting.apply("counter", main)));
+        add(new RegisterWorker(setting.apply("a", main), turns, data));
+        add(new RegisterWorker(setting.apply("b", main), turns, data));
+        if (shards.isEmpty()) {
+            add(new SlotWorker(setting.apply("slots", main)));
+        }
+        add(new LockWorker(setting.apply("lock", main)));
+        add(new FeedWorker(setting.apply("feed", data.get(0))));
+        for (int shard = connections.indexOf(connection); shard < shards.size(); shard += PROGRAMS) {
+            add(new CounterWorker(setting.apply("counter-" + shard, shards.get(shard))));
+            add(new SlotWorker(setting.apply("slots-" + shard, shards.get(shard))));
+        }
     }
 
     private void add(Worker worker) {
+        if (worker instanceof CounterWorker counter) {
+            counters.add(counter);
+        }
         history.stalls().expect(worker.name);
         Thread thread = new Thread(() -> work(worker), worker.name);
         thread.setDaemon(true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.history.BrokenPromise;
 import io.balsa.it.fixture.ClientKind;
@@ -14,6 +15,9 @@ import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.ProcessorLimit;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Version;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.model.ShardSet;
 import io.balsa.tls.CertificateAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,20 +67,24 @@ final class FiveNodes implements AutoCloseable {
 
     private final Path folder;
     private final Version release;
+    private final Optional<ShardSet> shards;
     private final Vigil vigil;
     private final NamespaceHosts hosts;
     private final NamedNodes processes;
     private final Map<String, LoopDisk> disks = new TreeMap<>();
-    private final Set<String> released = new TreeSet<>(ALL.subList(0, 3));
+    private final Set<String> released;
     private final Set<String> onDisk = new HashSet<>(List.of("node-2", "node-3", "node-5"));
     private final Set<String> joining = new HashSet<>();
     private final Set<String> running = new TreeSet<>();
     private final Set<String> full = new HashSet<>();
     private final List<ProcessorLimit> limits = new ArrayList<>();
 
-    FiveNodes(Path folder, Version release, Vigil vigil) throws IOException, InterruptedException {
+    /** With shards, no node runs the last release, which has none. */
+    FiveNodes(Path folder, Version release, boolean hasShards, Vigil vigil) throws IOException, InterruptedException {
         this.folder = folder;
         this.release = release;
+        this.shards = hasShards ? Optional.of(new ShardSet("parts", ALL.size(), 3)) : Optional.empty();
+        this.released = new TreeSet<>(ALL.subList(0, hasShards ? 0 : 3));
         this.vigil = vigil;
         hosts = NamespaceHosts.startAround(DESK, ALL);
         TreeMap<String, String> endpoints = new TreeMap<>();
@@ -108,6 +117,24 @@ final class FiveNodes implements AutoCloseable {
         return "raft.tls.key-store = \"" + folder.resolve("certs").resolve(name) + "\"\n";
     }
 
+    Optional<ShardSet> shards() {
+        return shards;
+    }
+
+    /** Returns the line of HOCON that declares the shards, if there are any. */
+    String shardSettings() {
+        return shards.map(set -> "raft.shards.%s { count = %d, state-machine = %s }\n"
+                        .formatted(set.name(), set.count(), KeyValueMachine.class.getName()))
+                .orElse("");
+    }
+
+    /** Returns a client for each shard, if there are any. */
+    List<BalsaClient> shardsOf(BalsaClient main) {
+        return shards.map(set -> Waiting.served(() -> main.connection().shards(set.name()))
+                        .all())
+                .orElse(List.of());
+    }
+
     Path clientConf() {
         return folder.resolve(DESK + ".conf");
     }
@@ -128,15 +155,23 @@ final class FiveNodes implements AutoCloseable {
         return lengths;
     }
 
-    /** Returns those of the nodes whose present process has not logged these words after so many characters. */
+    /**
+     * Returns those of the nodes whose present process has not logged these words about the main group after so
+     * many characters.
+     */
     List<String> silentAbout(String words, List<String> ids, Map<String, Integer> after) throws IOException {
         List<String> silent = new ArrayList<>();
         for (String id : ids) {
-            if (processes.logOf(id).indexOf(words, after.getOrDefault(id, 0)) < 0) {
+            String log = processes.logOf(id).substring(after.getOrDefault(id, 0));
+            if (log.lines().noneMatch(line -> line.contains(words) && !isOfShard(line))) {
                 silent.add(id);
             }
         }
         return silent;
+    }
+
+    private boolean isOfShard(String line) {
+        return shards.filter(set -> line.contains(" " + set.name() + "-")).isPresent();
     }
 
     String endpoint(String id) {
@@ -194,7 +229,7 @@ final class FiveNodes implements AutoCloseable {
                 StandardOpenOption.APPEND);
         String own = "raft { node-id = %s, data-dir = \"%s\", store.key-values = %s, join = %s }\n"
                 .formatted(id, disk(id), onDisk.contains(id) ? "disk" : "heap", join);
-        processes.configure(id, SETTINGS + keyStore(id) + own);
+        processes.configure(id, SETTINGS + shardSettings() + keyStore(id) + own);
         processes.start(id, hosts.withNetworkOf(id), released.contains(id) ? release : Version.TODAY);
         running.add(id);
     }

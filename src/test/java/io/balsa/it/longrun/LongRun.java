@@ -27,18 +27,23 @@ final class LongRun {
     private final Duration duration;
     private final long seed;
     private final List<Fault> only;
+    private final boolean hasShards;
     private final Path folder = Path.of("").toAbsolutePath();
     private final Vigil vigil;
     private final Resources resources = new Resources(folder);
 
-    private LongRun(Duration duration, long seed, Duration patience, List<Fault> only) {
+    private LongRun(Duration duration, long seed, Duration patience, List<Fault> only, boolean hasShards) {
+        this.hasShards = hasShards;
         this.only = only;
         this.duration = duration;
         this.seed = seed;
         this.vigil = new Vigil(patience);
     }
 
-    /** @param args minutes, seed, seconds of patience, the last release's distribution, and the only faults or "" */
+    /**
+     * @param args minutes, seed, seconds of patience, the last release's distribution, the only faults or "", and
+     *     whether there are shards
+     */
     public static void main(String... args) {
         LongRun run = new LongRun(
                 Duration.ofMinutes(Long.parseLong(args[0])),
@@ -47,7 +52,8 @@ final class LongRun {
                 Stream.of(args[4].split(",", -1))
                         .filter(name -> !name.isEmpty())
                         .map(Fault::valueOf)
-                        .toList());
+                        .toList(),
+                Boolean.parseBoolean(args[5]));
         try {
             String summary = run.run(new Version(Path.of(args[3])));
             System.out.println("PASSED\n" + summary);
@@ -61,14 +67,14 @@ final class LongRun {
 
     private String run(Version released) throws Exception {
         try (History history = new History(folder.resolve("history.jsonl"));
-                FiveNodes nodes = new FiveNodes(folder, released, vigil);
+                FiveNodes nodes = new FiveNodes(folder, released, hasShards, vigil);
                 Clients clients = new Clients(nodes, history, vigil);
                 Operator operator = new Operator(nodes, vigil)) {
             vigil.alsoCheck(history::check);
             Injection injection = new Injection(
                     nodes,
                     operator,
-                    new Backups(folder, operator, clients, vigil),
+                    new Backups(folder, nodes, operator, clients, vigil),
                     new Mistakes(nodes, operator, clients, vigil));
             Rounds rounds = new Rounds(nodes, injection, operator, history, vigil, new SplittableRandom(seed));
             try {
@@ -96,7 +102,7 @@ final class LongRun {
         operator.awaitSound();
         clients.start(new SplittableRandom(seed));
         rounds.awaitProgress();
-        Duration lasted = playRounds(nodes, rounds);
+        Duration lasted = playRounds(nodes, operator, rounds);
         clients.stop();
         history.finish();
         operator.compareReplicas();
@@ -107,7 +113,7 @@ final class LongRun {
     }
 
     /** Returns how long they have taken. */
-    private Duration playRounds(FiveNodes nodes, Rounds rounds) throws Exception {
+    private Duration playRounds(FiveNodes nodes, Operator operator, Rounds rounds) throws Exception {
         long begin = System.nanoTime();
         for (double share = 0;
                 share < 1 || rounds.count() < only.size();
@@ -117,7 +123,7 @@ final class LongRun {
                 continue;
             }
             rounds.play(share);
-            if (share >= Rounds.STEADY_FROM) {
+            if (share >= Rounds.STEADY_FROM && operator.isBalanced()) {
                 resources.sample(nodes);
             }
         }

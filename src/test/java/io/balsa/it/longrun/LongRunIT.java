@@ -17,16 +17,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs {@link LongRun} in a new folder below {@code target/long-run}. {@code -Dbalsa.longrun.minutes} is its duration,
- * {@code -Dbalsa.longrun.seed} chooses the faults, and {@code -Dbalsa.longrun.patience} gives the seconds within which
- * the cluster must make progress. With {@code -Dbalsa.longrun.only=POWER_CUT}, or another outage, every round is that
- * fault of all five nodes, and none runs the last release. It also takes mistakes, and a list with commas.
+ * Runs {@link LongRun} in a new folder below {@code target/long-run}. {@code -Dbalsa.longrun.minutes} is its
+ * duration, {@code -Dbalsa.longrun.seed} chooses the faults, and {@code -Dbalsa.longrun.patience} gives the
+ * seconds within which the cluster must make progress. With {@code -Dbalsa.longrun.only=POWER_CUT}, or another
+ * outage, every round is that fault of all five nodes, and none runs the last release. It also takes mistakes,
+ * and a list with commas.
+ *
+ * <p>With {@code -Dbalsa.longrun.shards=true} the nodes have five shards, which move during the faults.
  */
 @Tag("soak")
 final class LongRunIT {
     private static final long MINUTES = Long.getLong("balsa.longrun.minutes", 5);
     private static final long SEED = Long.getLong("balsa.longrun.seed", 1);
     private static final String ONLY = System.getProperty("balsa.longrun.only", "");
+    private static final boolean SHARDS = Boolean.getBoolean("balsa.longrun.shards");
     private static final long PATIENCE = Long.getLong("balsa.longrun.patience", 120);
 
     /** For the start, the last round and the end, which are some waits each. */
@@ -67,7 +71,7 @@ final class LongRunIT {
         List<String> command =
                 new ArrayList<>(JavaPrograms.on(System.getProperty("java.class.path"), LongRun.class, options));
         command.addAll(
-                List.of(MINUTES + "", SEED + "", PATIENCE + "", released.home().toString(), ONLY));
+                List.of(MINUTES + "", SEED + "", PATIENCE + "", released.home().toString(), ONLY, SHARDS + ""));
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start(NAME, NamespaceHosts.apart(command.toArray(String[]::new)));
             long end = System.nanoTime() + LIMIT.toNanos();

@@ -76,6 +76,7 @@ final class Mistakes {
             for (String id : victims) {
                 nodes.hosts().unite(id);
             }
+            operator.replaceInShardsIfSetBack();
         };
     }
 

@@ -3,6 +3,7 @@ package io.balsa.it.longrun;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Admin;
+import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.ClusterStatus.Member;
 import io.balsa.client.Connection;
@@ -14,15 +15,22 @@ import io.balsa.history.BrokenPromise;
 import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.ShardStatus;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -37,6 +45,7 @@ final class Operator implements AutoCloseable {
     private final Vigil vigil;
     private final Connection connection;
     private final Admin admin;
+    private final Set<String> drained = new TreeSet<>();
 
     Operator(FiveNodes nodes, Vigil vigil) {
         this.nodes = nodes;
@@ -63,6 +72,10 @@ final class Operator implements AutoCloseable {
 
     /** A leader of the last release refuses the repetition of a removal. */
     void remove(String id) throws Exception {
+        if (nodes.shards().isPresent()) {
+            beginDrain(id);
+            awaitSound();
+        }
         repeat("the removal of " + id, () -> admin.remove(id)
                 .exceptionallyCompose(failure -> admin.status().thenAccept(status -> {
                     if (!(cause(failure) instanceof RefusedException)
@@ -70,6 +83,45 @@ final class Operator implements AutoCloseable {
                         throw new CompletionException(cause(failure));
                     }
                 })));
+    }
+
+    /** Returns when the cluster has the plan. */
+    void beginDrain(String id) throws Exception {
+        vigil.await("the drain of " + id, () -> tryVerb("shard", "drain", "--no-wait", id));
+        drained.add(id);
+    }
+
+    /** Returns when the cluster has the plan. */
+    void beginBalance() throws Exception {
+        String[] line = Stream.concat(
+                        Stream.of("shard", "balance", "--no-wait"),
+                        drained.stream().map("--include="::concat))
+                .toArray(String[]::new);
+        vigil.await("the balance", () -> tryVerb(line));
+        drained.clear();
+    }
+
+    /** Where an old copy was a minority, the shard's leader has taken its vote away, and asks for this. */
+    void replaceInShardsIfSetBack() throws Exception {
+        awaitSound("a sound main group", admin, FiveNodes.ALL);
+        for (BalsaClient shard : nodes.shardsOf(connection)) {
+            vigil.await(
+                    "no replica that is set back",
+                    () -> attempt(shard.admin().status(), status -> status.leader()
+                            .map(leader -> attempt(shard.admin().nodes().status(address(leader)), this::replaceSetBack))
+                            .orElse(List.of("no leader"))));
+        }
+    }
+
+    private List<String> replaceSetBack(Status leader) {
+        return leader.peers().stream()
+                .filter(peer -> peer.state().equals(AdminReply.Peer.SET_BACK))
+                .flatMap(peer -> tryVerb("--group", leader.group(), "member", "replace", peer.node()).stream())
+                .toList();
+    }
+
+    boolean isBalanced() {
+        return drained.isEmpty();
     }
 
     void replace(String id) throws Exception {
@@ -96,17 +148,65 @@ final class Operator implements AutoCloseable {
         return ended.code() == 0 ? List.of() : List.of(ended.err());
     }
 
-    /** Waits until all five nodes vote, have no alarm, and have applied what any of them has at the first answer. */
+    /**
+     * Waits until all five nodes vote, have no alarm, and have applied what any of them has at the first answer.
+     * Then waits for the end of all moves, and for the same in each shard.
+     */
     void awaitSound() throws Exception {
+        awaitSound("a sound cluster", admin, FiveNodes.ALL);
+        List<BalsaClient> shards = nodes.shardsOf(connection);
+        List<ShardStatus> layout = shards.isEmpty() ? List.of() : awaitRest();
+        for (int i = 0; i < shards.size(); i++) {
+            awaitSound(
+                    "a sound " + layout.get(i).group(),
+                    shards.get(i).admin(),
+                    layout.get(i).nodes());
+        }
+        vigil.await(
+                "the deletion of old replicas",
+                () -> layout.stream().flatMap(this::surplusFolders).toList());
+        nodes.forgetFullDisks();
+    }
+
+    private void awaitSound(String what, Admin group, List<String> voters) throws Exception {
         long[] target = {-1};
-        vigil.await("a sound cluster", () -> {
+        vigil.await(what, () -> {
             nodes.restartAfterFullDisks();
-            return attempt(admin.status(), status -> {
+            return attempt(group.status(), status -> {
                 target[0] = target[0] < 0 ? newestApplied(status) : target[0];
-                return flaws(status, target[0]);
+                return flaws(status, voters, target[0]);
             });
         });
-        nodes.forgetFullDisks();
+    }
+
+    private List<ShardStatus> awaitRest() throws Exception {
+        AtomicReference<List<ShardStatus>> last = new AtomicReference<>();
+        vigil.await("shards at rest", () -> {
+            nodes.restartAfterFullDisks();
+            return attempt(shardList(FiveNodes.STEADY.get(0)), list -> {
+                last.set(list.shards());
+                return list.shards().stream()
+                        .filter(shard -> !shard.state().equals(ShardStatus.SETTLED)
+                                || shard.leader().isEmpty()
+                                || !shard.missing().isEmpty()
+                                || !shard.nodes().equals(shard.wanted()))
+                        .map(ShardStatus::toString)
+                        .toList();
+            });
+        });
+        return last.get();
+    }
+
+    private Stream<String> surplusFolders(ShardStatus shard) {
+        return FiveNodes.ALL.stream()
+                .filter(id -> !shard.concerns(id))
+                .map(id -> nodes.disk(id).resolve(id).resolve(shard.group()))
+                .filter(Files::exists)
+                .map(Path::toString);
+    }
+
+    private CompletionStage<AdminReply.ShardList> shardList(String id) {
+        return admin.nodes().ask(address(id), AdminQuestion.Plain.SHARDS, AdminReply.ShardList.class);
     }
 
     /** A cluster uses a format level only when each node has told its version. */
@@ -121,7 +221,11 @@ final class Operator implements AutoCloseable {
     }
 
     private CompletionStage<Status> statusOf(String id) {
-        return admin.nodes().status("pekko://raft@" + nodes.endpoint(id) + "/user/raft");
+        return admin.nodes().status(address(id));
+    }
+
+    private String address(String id) {
+        return "pekko://raft@" + nodes.endpoint(id) + "/user/raft";
     }
 
     private static long newestApplied(ClusterStatus status) {
@@ -132,9 +236,9 @@ final class Operator implements AutoCloseable {
                 .orElse(0);
     }
 
-    private static List<String> flaws(ClusterStatus status, long applied) {
+    private static List<String> flaws(ClusterStatus status, List<String> voters, long applied) {
         List<String> flaws = new ArrayList<>(status.leader().isPresent() ? List.of() : List.of("no leader"));
-        for (String id : FiveNodes.ALL) {
+        for (String id : voters) {
             Optional<Member> member = status.member(id);
             if (member.filter(one -> isSound(one, applied)).isEmpty()) {
                 flaws.add(id + " is not a sound voter at " + applied + ": " + member);
@@ -150,7 +254,12 @@ final class Operator implements AutoCloseable {
     }
 
     void compareReplicas() throws Exception {
-        vigil.await("digests of all nodes", () -> attempt(admin.verify(Duration.ofSeconds(30)), Operator::omitted));
+        for (BalsaClient group : Stream.concat(Stream.of(connection), nodes.shardsOf(connection).stream())
+                .toList()) {
+            vigil.await(
+                    "digests of all nodes",
+                    () -> attempt(group.admin().verify(Duration.ofSeconds(30)), Operator::omitted));
+        }
     }
 
     private static List<String> omitted(Verification compared) {

@@ -1,10 +1,12 @@
 package io.balsa.it.longrun;
 
+import io.balsa.coordination.Coordination;
 import io.balsa.coordination.SharedMap;
 import io.balsa.history.HistoryLine;
 import io.balsa.history.HistoryLine.Kind;
 import io.balsa.history.HistoryLine.Result;
 import io.balsa.history.RegisterCheck;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Contends with the others of its kind for a register, which is replaced when it has had its operations. */
 final class RegisterWorker extends Worker {
     private final Turns turns;
-    private final SharedMap map = shared.map(RegisterCheck.MAP);
+    private final List<SharedMap> maps;
     private String believed = "";
     private long written;
 
@@ -35,9 +37,15 @@ final class RegisterWorker extends Worker {
         }
     }
 
-    RegisterWorker(Setting setting, Turns turns) {
+    /** @param groups each register is in the next of them */
+    RegisterWorker(Setting setting, Turns turns, List<Coordination> groups) {
         super(setting, 300);
         this.turns = turns;
+        this.maps = groups.stream().map(group -> group.map(RegisterCheck.MAP)).toList();
+    }
+
+    private SharedMap mapOf(String key) {
+        return maps.get(Integer.parseInt(key) % maps.size());
     }
 
     @Override
@@ -50,19 +58,21 @@ final class RegisterWorker extends Worker {
         }
         if (turns.completes(key)) {
             // No check depends on the removal, and a few keys that stay take little room.
-            var unused = map.removeAsync(key);
+            var unused = mapOf(key).removeAsync(key);
         }
     }
 
     private HistoryLine request(String key, String fullKey, String value) {
         return switch (inDoubt ? 0 : random.nextInt(5)) {
-            case 0, 1, 2 -> call(Kind.GET, fullKey, () -> map.get(key).orElse(""));
-            case 3 -> put(fullKey, value, () -> map.put(key, value));
+            case 0, 1, 2 -> call(Kind.GET, fullKey, () -> mapOf(key).get(key).orElse(""));
+            case 3 -> put(fullKey, value, () -> mapOf(key).put(key, value));
             default -> call(Kind.COMPARE_AND_SET, fullKey, () -> swap(key, value), believed, value);
         };
     }
 
     private boolean swap(String key, String value) {
-        return believed.isEmpty() ? map.putIfAbsent(key, value) : map.replace(key, believed, value);
+        return believed.isEmpty()
+                ? mapOf(key).putIfAbsent(key, value)
+                : mapOf(key).replace(key, believed, value);
     }
 }

@@ -18,9 +18,13 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Chooses the faults. A round begins with a sound cluster, and ends with one. In most rounds two nodes have a fault
- * each, and every client must make progress <em>while the faults last</em>. Every fourth round is an outage: a majority
- * or all of the nodes have the same fault. Once no node runs the last release, every fourth round is a mistake too.
+ * Chooses the faults. A round begins with a sound cluster, and ends with one. In most rounds two nodes have a
+ * fault each, and every client must make progress <em>while the faults last</em>. Every fourth round is an
+ * outage: a majority or all of the nodes have the same fault. Once no node runs the last release, every fourth
+ * round is a mistake too.
+ *
+ * <p>A shard of three replicas bears only one fault. So with shards a single node has one, and a drain or a
+ * balance begins just before each fault and each outage.
  */
 final class Rounds {
     /** From this share of the run on, the processes of {@link FiveNodes#STEADY} live, so that leaks can show. */
@@ -51,6 +55,7 @@ final class Rounds {
     private int count;
     private int outageCount;
     private int upgrades;
+    private int plans;
     private Duration longestStall = Duration.ZERO;
 
     /** Deals each fault once before any comes again. */
@@ -158,6 +163,7 @@ final class Rounds {
 
     private List<Injection.End> beginOutage(double share, Random random) throws Exception {
         outageCount++;
+        beginMoves(random);
         Fault fault = outages.next();
         List<String> victims = shuffled(candidates(fault, share), random);
         if (fault != Fault.HTTP_CUT_OFF && random.nextInt(3) == 0) {
@@ -172,8 +178,9 @@ final class Rounds {
             chosen.put(nodes.released().get(0), Fault.UPGRADE);
             upgrades++;
         }
+        beginMoves(random);
         Optional<String> leader = operator.leader().filter(id -> random.nextInt(3) > 0);
-        while (chosen.size() < 2) {
+        while (chosen.size() < (nodes.shards().isPresent() ? 1 : 2)) {
             Fault fault = singles.next();
             List<String> free = shuffled(candidates(fault, share), random);
             free.removeAll(chosen.keySet());
@@ -186,6 +193,22 @@ final class Rounds {
             ends.add(begin(one.getValue(), List.of(one.getKey()), sound, random));
         }
         return ends;
+    }
+
+    private void beginMoves(Random random) throws Exception {
+        if (nodes.shards().isEmpty()) {
+            return;
+        }
+        if (operator.isBalanced()) {
+            String id = shuffled(FiveNodes.ALL, random).get(0);
+            history.note("shard drain " + id);
+            operator.beginDrain(id);
+        } else {
+            history.note("shard balance");
+            operator.beginBalance();
+        }
+        plans++;
+        vigil.pause(Duration.ofMillis(random.nextInt(3_000)));
     }
 
     private static boolean hurts(Fault fault) {
@@ -219,6 +242,7 @@ final class Rounds {
     List<Fault> missingFaults() {
         return Stream.of(Fault.values())
                 .filter(fault -> !counts.containsKey(fault))
+                .filter(fault -> fault != Fault.UPGRADE || nodes.shards().isEmpty())
                 .toList();
     }
 
@@ -226,6 +250,8 @@ final class Rounds {
     List<String> rows() {
         List<String> rows = new ArrayList<>();
         rows.add("| rounds of faults | " + count + ", of them " + outageCount + " outages |");
+        nodes.shards()
+                .ifPresent(set -> rows.add("| drains and balances of " + set.count() + " shards | " + plans + " |"));
         counts.forEach((fault, times) -> rows.add("| " + HistoryLine.word(fault) + " | " + times + " |"));
         rows.add(String.format(
                 Locale.ROOT,
