@@ -1,6 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced by scenario.sh: the clients that use the cluster during its steps, and the checks of what they have seen.
 
+# The pod that increments the counter, and its shard if it has one.
+writer=writer group=
+
 client() { k exec -i shell -- /opt/balsa/bin/client.sh --timeout 120s "$@"; }
 
 # start NAME SCRIPT: a pod that runs the script, and has the administrator's token.
@@ -32,9 +35,10 @@ END
 }
 
 start_writer() {
-    start writer 'while sleep 0.2; do echo incr counter; done | /opt/balsa/bin/client.sh -o text --timeout 30m'
+    start "$writer" "while sleep 0.2; do echo incr counter; done |
+        /opt/balsa/bin/client.sh ${group:+--group $group} -o text --timeout 30m"
     await "the first write" has_written_after 0
-    written | wc -l >"$work/judged"
+    skip_pauses
 }
 
 start_holder() {
@@ -44,7 +48,8 @@ start_holder() {
 }
 
 # Prints the time and the sum of each acknowledged increment.
-written() { k logs writer --timestamps | grep -E '^[^ ]+ [0-9]+$'; }
+written() { k logs "$writer" --timestamps | grep -E '^[^ ]+ [0-9]+$'; }
+skip_pauses() { written | wc -l >"$work/judged-$writer"; }
 has_written_after() { (($(written | wc -l) > $1)); }
 
 # A lost increment would repeat a sum, and one that was applied twice would leave one out.
@@ -53,15 +58,23 @@ check_writes() {
     written >"$work/written"
     awk 'NR > 1 && $2 != last + 1 { print last " is followed by " $2; exit 1 } { last = $2 }' "$work/written" ||
         fail "the counter is wrong"
-    pause=$(tail -n "+$(cat "$work/judged")" "$work/written" | cut -d' ' -f1 | date -f - +%s%3N |
+    pause=$(tail -n "+$(cat "$work/judged-$writer")" "$work/written" | cut -d' ' -f1 | date -f - +%s%3N |
         awk 'NR > 1 && $1 - last > most { most = $1 - last } { last = $1 } END { print most + 0 }')
-    wc -l <"$work/written" >"$work/judged"
+    wc -l <"$work/written" >"$work/judged-$writer"
     echo "  $(wc -l <"$work/written") writes, none lost; the longest pause of this step was $pause ms"
 }
 
 check_service() {
+    check_pause
+    check_lock
+}
+
+check_pause() {
     check_writes
     ((pause <= max_pause)) || fail "writes have paused for more than $max_pause ms"
+}
+
+check_lock() {
     is pod/holder .status.phase Running || fail "the lock was lost: $(k logs holder)"
     [ "$(client -o text locks job | cut -f3)" = "$(k logs holder | grep -x '[0-9][0-9]*')" ] ||
         fail "the lock has another fence"
@@ -71,7 +84,7 @@ check_service() {
 check_after_outage() {
     check_writes
     start_holder
-    written | wc -l >"$work/judged"
+    skip_pauses
 }
 
 # Each value has 256 KiB of random letters. The checksum is taken from what is sent.

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Takes the Helm chart through the life of a cluster: src/test/kubernetes/scenario.sh [STEP ...]
-# It uses the Kubernetes that kubectl reaches, and needs Helm 4, a JDK, openssl 3, and a default StorageClass with 30
+# It uses the Kubernetes that kubectl reaches, and needs Helm 4, a JDK, openssl 3, and a default StorageClass with 40
 # volumes for each tool. On two cores each tool takes about an hour. Run nothing beside it, or writes pause too long.
 #
 # Without STEP these run, and the first failure ends the run:
 #   install upgrade bad-setting bad-image rollback no-majority lost-volume scale shrink certificates delete-all restore
-#   remove manifest single cert-manager
+#   remove manifest single cert-manager shards
 # The first two begin with the last release. The step "start" installs the present chart at once instead. After either,
-# each step up to remove can run by itself. The last three have a namespace and a small cluster each.
+# each step up to remove can run by itself. The last four have a namespace and a small cluster each.
 #
 #   TOOLS           helm, or kubectl for "helm template | kubectl apply"; the steps run with each (helm kubectl)
 #   IMAGE           the image under test (that of the chart's values)
@@ -26,13 +26,14 @@ default_image=$(sed -n 's/^image: //p' conf/deploy/chart/values.yaml)
 image=${IMAGE:-$default_image} released=${RELEASED_IMAGE:-balsa:released} state_mb=${STATE_MB:-1000}
 max_pause=${MAX_PAUSE_MS:-5000} chart=conf/deploy/chart limit=1800 last_release=819ab8e
 steps='install upgrade bad-setting bad-image rollback no-majority lost-volume scale shrink certificates delete-all restore
-    remove manifest single cert-manager'
+    remove manifest single cert-manager shards'
 
 fail() { echo "scenario: $*" >&2; exit 1; }
 
 . src/test/kubernetes/release.sh
 . src/test/kubernetes/clients.sh
 . src/test/kubernetes/secrets.sh
+. src/test/kubernetes/shards.sh
 
 prepare() {
     begin_namespace <<END
@@ -208,7 +209,7 @@ await_job() { k wait job "$1" --for "condition=$2" --timeout ${limit}s >/dev/nul
 back_up() {
     k create job backup --from cronjob/balsa-backup >/dev/null
     await_job backup Complete
-    k logs job/backup | grep -o 'balsa-[^ ]*\.backup' | sed -n 1p
+    k logs job/backup | tee "$work/backup.log" | grep -o 'balsa-[^ ]*\.backup' | sed -n 1p
     k delete job backup >/dev/null
 }
 
