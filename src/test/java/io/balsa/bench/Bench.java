@@ -28,6 +28,7 @@ import picocli.CommandLine.Command;
             Starts.class,
             LargeStates.class,
             ShardGrowth.class,
+            ShardFaults.class,
             Idle.class
         },
         footer = {

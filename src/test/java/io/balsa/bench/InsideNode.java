@@ -5,6 +5,8 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.StateMachine;
 import io.balsa.sim.cost.NoState;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -69,10 +72,11 @@ final class InsideNode {
             return Raft.start(config, Boolean.getBoolean(WITH_BANKS) ? Banks.beside(new NoState()) : new NoState());
         }
         Config set = ConfigFactory.parseMap(Map.of("raft.shards." + ShardedLoad.SET + ".count", count));
+        Supplier<StateMachine> machine =
+                () -> NamedMachines.of(new KeyValueMachine()).with(Troublemaker.NAME, new Troublemaker());
         return count == 0
-                ? Raft.start(config, new KeyValueMachine())
-                : Raft.start(
-                        set.withFallback(config), new KeyValueMachine(), Map.of(ShardedLoad.SET, KeyValueMachine::new));
+                ? Raft.start(config, machine.get())
+                : Raft.start(set.withFallback(config), machine.get(), Map.of(ShardedLoad.SET, machine));
     }
 
     private void carryOut(String line) {

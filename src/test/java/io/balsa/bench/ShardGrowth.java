@@ -1,7 +1,6 @@
 package io.balsa.bench;
 
 import io.balsa.cli.local.LocalFailure;
-import io.balsa.cli.local.NodeProcess;
 import io.balsa.it.fixture.ProcessorLimit;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.ShardSet;
@@ -19,8 +18,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures whether shards make more nodes faster. Each node gets a small part of a core, so that one machine can stand
- * for many. All clusters get the same load, and the nodes of those that wait for their turn are stopped.
+ * Measures whether shards make more nodes faster, and let them hold more. Each node gets a small part of a
+ * core, so that one machine can stand for many. All clusters get the same load, and the nodes of those that
+ * wait for their turn are stopped.
  */
 @Command(
         name = "shards",
@@ -78,6 +78,7 @@ final class ShardGrowth implements Callable<Integer> {
             compare(clusters.get(2), clusters.get(1), inFlight);
             compare(clusters.get(2), clusters.get(0), inFlight);
         }
+        compareState(clusters);
         return 0;
     }
 
@@ -96,9 +97,7 @@ final class ShardGrowth implements Callable<Integer> {
         cluster.run(loads.get(0), SETTLING_SECONDS);
         Waiting.await("even leaders", cluster::hasEvenLeaders);
         try (ProcessorLimit limit = new ProcessorLimit()) {
-            for (NodeProcess node : cluster.nodes()) {
-                limit.limit(node.process(), millicores);
-            }
+            cluster.limit(limit, millicores);
             for (int inFlight : loads) {
                 CsvRow row = cluster.measure(inFlight, seconds);
                 rates.computeIfAbsent(new Series(cluster, inFlight), first -> new ArrayList<>())
@@ -106,11 +105,7 @@ final class ShardGrowth implements Callable<Integer> {
                 print(row);
             }
         }
-        if (turn == turns) {
-            cluster.idle(SETTLING_SECONDS);
-            print(new CsvRow("shards-idle")
-                    .put("note", cluster.name() + "; " + cluster.idle(seconds) + " millicores each"));
-        }
+
         cluster.signal("STOP");
     }
 
@@ -118,23 +113,35 @@ final class ShardGrowth implements Callable<Integer> {
     private void compare(ShardedLoad large, ShardedLoad small, int inFlight) throws IOException {
         List<Double> above = rates.get(new Series(large, inFlight));
         List<Double> below = rates.get(new Series(small, inFlight));
-        double[] ratios = IntStream.range(0, turns)
-                .mapToDouble(turn -> above.get(turn) / below.get(turn))
-                .sorted()
-                .toArray();
-        double median = (ratios[(turns - 1) / 2] + ratios[turns / 2]) / 2;
-        String note = String.format(
-                Locale.ROOT,
-                "%s / %s = %.2f (%.2f to %.2f)",
-                large.name(),
-                small.name(),
-                median,
-                ratios[0],
-                ratios[turns - 1]);
+        Ratios ratios = new Ratios(IntStream.range(0, turns)
+                .mapToObj(turn -> above.get(turn) / below.get(turn))
+                .toList());
+        String note = large.name() + " / " + small.name() + " = " + ratios;
         print(new CsvRow("shards-ratio").put("k", inFlight).put("note", note));
     }
 
-    private static void print(CsvRow row) throws IOException {
+    /** All nodes have the same heap, and so the same quota. */
+    private static void compareState(List<ShardedLoad> clusters) throws IOException, LocalFailure {
+        double largest = 0;
+        for (ShardedLoad cluster : List.of(clusters.get(2), clusters.get(1), clusters.get(0))) {
+            ProgressDisplay.phase("%s: filling", cluster.name());
+            cluster.signal("CONT");
+            double mib = cluster.fill() / (double) (1 << 20);
+            cluster.signal("STOP");
+            largest = largest == 0 ? mib : largest;
+            print(new CsvRow("shards-state")
+                    .put(
+                            "note",
+                            String.format(
+                                    Locale.ROOT,
+                                    "%s; %.0f MiB of values; the large cluster / this = %.2f",
+                                    cluster.name(),
+                                    mib,
+                                    largest / mib)));
+        }
+    }
+
+    static void print(CsvRow row) throws IOException {
         ProgressDisplay.end();
         row.write(Optional.empty());
     }

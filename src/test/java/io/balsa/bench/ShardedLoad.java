@@ -1,5 +1,6 @@
 package io.balsa.bench;
 
+import io.balsa.Applied;
 import io.balsa.cli.bench.ClosedLoop;
 import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.local.LocalCluster;
@@ -8,6 +9,9 @@ import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.cli.local.NodeProcess;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
+import io.balsa.client.RefusedException;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.it.fixture.ProcessorLimit;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,14 +21,22 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One cluster of {@link ShardGrowth}, with an actor client in this process that writes to all its groups alike. */
+/**
+ * One cluster of {@link ShardGrowth} or {@link ShardFaults}, with an actor client in this process that writes
+ * to all its groups alike.
+ */
 final class ShardedLoad {
     static final String SET = "bench";
 
     private static final int VALUE_BYTES = 256;
+    private static final int FILLING_BYTES = 8192;
+    private static final int FILLING_IN_FLIGHT = 64;
 
     private final LocalCluster cluster;
     private final List<BalsaClient> groups;
@@ -53,6 +65,37 @@ final class ShardedLoad {
         return cluster.nodes();
     }
 
+    List<BalsaClient> groups() {
+        return groups;
+    }
+
+    void limit(ProcessorLimit limit, int millicores) throws IOException {
+        for (NodeProcess node : nodes()) {
+            limit.limit(node.process(), millicores);
+        }
+    }
+
+    /** Writes to all groups alike until one is at its quota, and returns the bytes of the values up to then. */
+    long fill() {
+        for (int keys = 0; ; keys += FILLING_IN_FLIGHT) {
+            List<CompletionStage<Applied>> puts = IntStream.range(keys, keys + FILLING_IN_FLIGHT)
+                    .mapToObj(key -> groups.get(key % groups.size()).submit(ClientSource.put(key, FILLING_BYTES)))
+                    .toList();
+            try {
+                puts.forEach(Waiting::join);
+            } catch (CompletionException failed) {
+                requireQuota(failed);
+                return (long) keys * FILLING_BYTES;
+            }
+        }
+    }
+
+    private static void requireQuota(CompletionException failed) {
+        if (!(failed.getCause() instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.QUOTA)) {
+            throw failed;
+        }
+    }
+
     /** Stops or continues all nodes, by the name of the signal. */
     void signal(String signal) throws IOException, LocalFailure {
         List<String> command = new ArrayList<>(List.of("kill", "-" + signal));
@@ -78,6 +121,10 @@ final class ShardedLoad {
 
     /** Keeps commands in flight, each for a key of its own. */
     LoadResult run(int inFlight, int seconds) {
+        return run(groups, inFlight, seconds);
+    }
+
+    static LoadResult run(List<BalsaClient> groups, int inFlight, int seconds) {
         ClosedLoop loops = ClosedLoop.lasting(Duration.ofSeconds(seconds));
         for (int i = 0; i < inFlight; i++) {
             BalsaClient group = groups.get(i % groups.size());
