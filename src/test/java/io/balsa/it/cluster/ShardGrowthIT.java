@@ -16,6 +16,7 @@ import io.balsa.kv.MalformedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -28,14 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Twelve shards go from three processes to six and back while clients of both kinds contend in each. The first
  * round has no fault, and prints the longest pause of a shard. In each further round a node is killed within
- * both plans; {@code -Dbalsa.growth.rounds=N} runs N of these.
+ * both plans; {@code -Dbalsa.growth.rounds=N} runs N of these. Twelve shards overload two slow cores, and the
+ * pause then shows only that; {@code -Dbalsa.growth.shards} takes another even number.
  *
  * <p>In CI, {@code ShardSeedsTest} moves shards under faults, and {@code ShardedNodesIT} drains a real node.
  */
 @Tag("soak")
 final class ShardGrowthIT {
     private static final int ROUNDS = Integer.getInteger("balsa.growth.rounds", 1);
-    private static final String SET = "raft.shards.accounts.count = 12";
+    private static final int SHARDS = Integer.getInteger("balsa.growth.shards", 12);
+    private static final String SET = "raft.shards.accounts.count = " + SHARDS;
     private static final Config PATIENT = ConfigFactory.parseString("raft.client.timeout = 60 s");
     private static final String BALLAST = "x".repeat(500_000);
     private static final int BALLAST_KEYS = 4;
@@ -113,9 +116,9 @@ final class ShardGrowthIT {
 
     private void growAndShrink(Optional<String> victim) throws Exception {
         verb("shard", "balance", "--no-wait", "--include=node-4", "--include=node-5", "--include=node-6");
-        awaitFolders(victim, List.of(6, 6, 6, 6, 6, 6));
+        awaitFolders(victim, Collections.nCopies(6, SHARDS / 2));
         withNewcomers("shard", "drain", "--no-wait");
-        awaitFolders(victim, List.of(12, 12, 12, 0, 0, 0));
+        awaitFolders(victim, List.of(SHARDS, SHARDS, SHARDS, 0, 0, 0));
     }
 
     private void awaitFolders(Optional<String> victim, List<Integer> wanted) throws Exception {

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.Shards;
+import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.testkit.TestCluster;
+import io.balsa.typed.EventSubscription;
+import io.balsa.typed.TypedClient;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,11 +40,28 @@ final class ShardedTestClusterIT {
     }
 
     @Test
+    void aTypedMachineHasItsTimersAndEventsInAShard() {
+        try (TestCluster cluster = withShardsOf(WorkQueue.class)) {
+            TypedClient queue = TypedClient.of(
+                    Waiting.served(() -> cluster.client().shards("accounts")).of("acme"));
+            long id = Waiting.join(queue.submit(new WorkQueue.Add("mail", Duration.ofMillis(100))));
+
+            for (int attempt = 1; attempt <= 3; attempt++) {
+                assertThat(Waiting.join(queue.submit(new WorkQueue.Claim(Waiting.LIMIT)))
+                                .map(WorkQueue.Job::attempt))
+                        .contains(attempt);
+            }
+
+            try (EventSubscription<WorkQueue.Dead> events = queue.events("pager", WorkQueue.Dead.class)) {
+                assertThat(Waiting.join(events.next(Waiting.LIMIT)).get(0).value())
+                        .isEqualTo(new WorkQueue.Dead(id, "mail"));
+            }
+        }
+    }
+
+    @Test
     void aMachineThatFailsInAShardFailsTheTest() {
-        try (TestCluster cluster = TestCluster.of(KeyValueMachine::new)
-                .setting("raft.shards.accounts.count", 2)
-                .setting("raft.shards.accounts.state-machine", Failing.class.getName())
-                .start()) {
+        try (TestCluster cluster = withShardsOf(Failing.class)) {
             Shards shards = Waiting.served(() -> cluster.client().shards("accounts"));
             String inspected = cluster.leader().inspect(KeyValueMachine.class, machine -> "main");
             assertThat(inspected).isEqualTo("main");
@@ -52,5 +73,12 @@ final class ShardedTestClusterIT {
                     .isInstanceOf(AssertionError.class)
                     .hasRootCauseMessage("boom");
         }
+    }
+
+    private static TestCluster withShardsOf(Class<?> machine) {
+        return TestCluster.of(KeyValueMachine::new)
+                .setting("raft.shards.accounts.count", 2)
+                .setting("raft.shards.accounts.state-machine", machine.getName())
+                .start();
     }
 }
