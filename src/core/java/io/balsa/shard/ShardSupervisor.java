@@ -157,7 +157,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
             pause();
         } else if (++roundsKept == ROUNDS_BEFORE_WARNING) {
             log.warn(
-                    "The shard is on {}, but its folder here stays, because {} has not shown the same log; see shards.md",
+                    "The shard is on {}, but its folder here stays: {} has not shown the same log; see shards.md",
                     leader.order().nodes(),
                     leader.node());
         }

@@ -123,7 +123,7 @@ final class FiveNodes implements AutoCloseable {
 
     /** Returns the line of HOCON that declares the shards, if there are any. */
     String shardSettings() {
-        return shards.map(set -> "raft.shards.%s { count = %d, state-machine = %s }\n"
+        return shards.map(set -> "raft.shards.%s { count = %s, state-machine = %s }\n"
                         .formatted(set.name(), set.count(), KeyValueMachine.class.getName()))
                 .orElse("");
     }

@@ -71,13 +71,15 @@ final class Mistakes {
             nodes.hosts().separateOnly(id, CLIENTS);
         }
         awaitAlarms(others, Alarm.OTHER_HISTORY, before);
-        return () -> {
-            bringFoldersBack(victims);
-            for (String id : victims) {
-                nodes.hosts().unite(id);
-            }
-            operator.replaceInShardsIfSetBack();
-        };
+        return () -> giveOldCopiesUp(victims);
+    }
+
+    private void giveOldCopiesUp(List<String> victims) throws Exception {
+        bringFoldersBack(victims);
+        for (String id : victims) {
+            nodes.hosts().unite(id);
+        }
+        operator.replaceInShardsIfSetBack();
     }
 
     /** Copies the folders as a snapshot of a machine does, and waits until every node knows of later commits. */
