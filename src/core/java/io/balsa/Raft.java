@@ -60,7 +60,6 @@ public final class Raft implements BalsaClient, AutoCloseable {
 
     private final EmbeddedNode node;
     private final NodeView view;
-
     private final CompletableFuture<Connection> connection;
     private final CompletionStage<Void> ended;
     private final ShutdownHook hook;
@@ -69,7 +68,6 @@ public final class Raft implements BalsaClient, AutoCloseable {
     private Raft(EmbeddedNode node, NodeView view, CompletableFuture<Connection> connection) {
         this.node = node;
         this.view = view;
-
         this.connection = connection;
         this.ended = ActorSystemStarter.whenEnded(node.system()).thenRun(this::onEnded);
         this.hook = new ShutdownHook(node, connection);

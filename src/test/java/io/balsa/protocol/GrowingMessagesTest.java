@@ -34,6 +34,7 @@ final class GrowingMessagesTest {
             "Hello.replica.digests.leftOut",
             "Hello.replica.machines",
             "Hello.replica.shards",
+            "Hello.replica.shards.led.0.position",
             "Hello.replica.revision",
             "Hello.standing",
             "Hello.stamp",

@@ -139,7 +139,7 @@ final class ServerHarness implements AutoCloseable {
         view = new NodeView();
         Environment environment = new Environment(
                 config.settings(),
-                hasKeyValues ? new WatchedDisk(disk) : disk, // snapshots are written beside the log
+                new WatchedDisk(disk), // the server, its journal and its snapshots each write on their own thread
                 this::link,
                 nanos::get,
                 new SplittableRandom(1),
