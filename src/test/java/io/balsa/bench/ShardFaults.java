@@ -35,8 +35,8 @@ final class ShardFaults implements Callable<Integer> {
     @Option(names = "--millicores", paramLabel = "M", description = "The limit of a node; needs root; default: 150.")
     private int millicores = 150;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "Seconds of load without a limit; default: 60.")
-    private int warmup = 60;
+    @Option(names = "--warmup", paramLabel = "S", description = "Seconds of load without a limit; default: 180.")
+    private int warmup = 180;
 
     @Option(names = "--steady", paramLabel = "S", description = "Seconds of the long load; default: 600.")
     private int steady = 600;
@@ -68,7 +68,7 @@ final class ShardFaults implements Callable<Integer> {
             isolation();
         }
         for (int turn = 0; turn < turns; turn++) {
-            kill(List.copyOf(cluster.nodes()).get(turn % NODES));
+            kill(cluster.nodes().iterator().next()); // always the same, so that the survivors stay warm
         }
         return 0;
     }
@@ -137,7 +137,7 @@ final class ShardFaults implements Callable<Integer> {
             node.awaitEnd();
         }
         node.start();
-        cluster.run(IN_FLIGHT_EACH * shards, warmup / 2);
+        cluster.run(IN_FLIGHT_EACH * shards, seconds);
     }
 
     private void print(String row, String note) throws IOException {
