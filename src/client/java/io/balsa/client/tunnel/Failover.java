@@ -74,8 +74,9 @@ public final class Failover extends Endpoint {
     private Optional<Failing> failing = Optional.empty();
 
     /**
-     * How often the client has changed its node since the last reply. The limit for silence doubles with each change,
-     * so that a slow network gets enough time in the end.
+     * How often the client has left a silent or stuck node since the last reply. The limit for silence doubles with
+     * each change, so that a slow network gets enough time in the end. A node that says that it has no leader does
+     * not count, because that shows no slow network.
      */
     private int changes;
 
@@ -275,7 +276,7 @@ public final class Failover extends Endpoint {
             socket.close();
             return;
         }
-        changes += current.isPresent() ? 1 : 0;
+        changes += current.isPresent() && (hasLeader || !answers) ? 1 : 0;
         target = state.target();
         address = state.address();
         hasLeader = state.hasLeader();
@@ -300,7 +301,7 @@ public final class Failover extends Endpoint {
     private boolean isInDoubt(long now) {
         return current.isEmpty()
                 || silence(now) >= silenceLimit()
-                || (!hasLeader && now - leaderlessSince >= silenceLimit())
+                || (!hasLeader && now - leaderlessSince >= SILENCE + 2 * pingTook)
                 || (hasLeader && stuckFor(now) >= STUCK_FACTOR * silenceLimit() + patience());
     }
 

@@ -44,7 +44,8 @@ final class NatAndProxyIT {
     /** Each program runs on the machine of its name, and so does its HAProxy. */
     private static final List<String> PROGRAMS = List.of(LAPTOP, PLAIN, CHECKING);
 
-    private static final String PROXY = "http://127.0.0.1:8080";
+    private static final String COUNTING = "(counted|watched|fence) \\d+";
+private static final String PROXY = "http://127.0.0.1:8080";
     private static final long SILENCE_SECONDS = Long.getLong("balsa.proxy.silence", 60);
 
     /** How many changes each program must see after a fault, before that fault ends. */
@@ -189,7 +190,7 @@ final class NatAndProxyIT {
                 .isEqualTo(LongStream.rangeClosed(1, counted.size()).boxed().toList());
         assertThat(numbers(said, "watched ")).isEqualTo(counted);
         assertThat(said)
-                .filteredOn(line -> !line.matches("(counted|watched|fence) \\d+"))
+                .filteredOn(line -> !line.matches(COUNTING))
                 .containsExactly("watches", "stored " + counted.size(), "held until its release: true", "left: []");
     }
 
@@ -249,7 +250,8 @@ final class NatAndProxyIT {
             try {
                 programs.await(program, progress);
             } catch (AssertionError failed) {
-                throw new AssertionError(program + " does not go on" + nodes.said(), failed);
+                List<String> rest = programs.said(program).stream().filter(line -> !line.matches(COUNTING)).toList();
+throw new AssertionError(program + " does not go on: " + rest + nodes.said(), failed);
             }
             assertThat(programs.said(program))
                     .filteredOn(line -> line.startsWith("lost"))
