@@ -13,6 +13,7 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.role.peer.PeerLink;
 import io.balsa.role.state.HostedShards;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
@@ -30,6 +31,9 @@ final class ShardReplica {
     private final AppliedIndex applied;
     private final HostedShards.OfShard host;
     private final long startedAt;
+
+    /** The leader that has reported that the shard has left this node. */
+    private Optional<NodeId> successor = Optional.empty();
 
     ShardReplica(Node node, AppliedIndex applied, HostedShards.OfShard host) {
         this.node = node;
@@ -120,10 +124,7 @@ final class ShardReplica {
     }
 
     void report(List<Alarm> alarms) {
-        Map<NodeId, String> addresses = host.addresses();
-        Optional<NodeId> successor = host.successor().filter(addresses::containsKey);
-        node.peers().endSeeking();
-        successor.ifPresent(leader -> node.peers().seek(leader, addresses.get(leader)));
+        seekSuccessor();
         Configuration now = node.configuration();
         Usage usage = applied.usage();
         boolean isCommitted = node.log().configurationIndex() <= node.commitIndex();
@@ -143,6 +144,18 @@ final class ShardReplica {
                         usage.onDisk().usedBytes(),
                         alarms.stream().filter(Alarm::critical).map(Alarm::name).toList()),
                 successor.filter(this::isContinuedBy).isPresent());
+    }
+
+    /** Greetings from before the report prove nothing, because their sender may have been set back since. */
+    private void seekSuccessor() {
+        Map<NodeId, String> addresses = host.addresses();
+        Optional<NodeId> reported = host.successor().filter(addresses::containsKey);
+        if (!reported.equals(successor)) {
+            reported.filter(node.peers()::knows).map(node.peers()::link).ifPresent(PeerLink::forgetSameHistory);
+            successor = reported;
+        }
+        node.peers().endSeeking();
+        successor.ifPresent(leader -> node.peers().seek(leader, addresses.get(leader)));
     }
 
     /**

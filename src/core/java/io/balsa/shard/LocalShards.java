@@ -35,7 +35,7 @@ public final class LocalShards {
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private volatile ShardMap map = ShardMap.EMPTY;
 
-    /** The shards that the layout has only on other nodes. A folder of one may be of an abandoned history. */
+    /** The shards that have last settled on other nodes. A folder of one may be of an abandoned history. */
     private volatile Set<String> elsewhere = Set.of();
 
     public LocalShards(Settings settings, NodeShards declared, LongSupplier nanos) {
@@ -148,7 +148,7 @@ public final class LocalShards {
     private void follow(ShardMap newest) {
         if (!newest.sharding().equals(map.sharding())) {
             Map<String, ShardLayout.Shard> all = newest.sharding().shards();
-            all.values().removeIf(shard -> shard.isOn(settings.nodeId()));
+            all.values().removeIf(shard -> shard.settled().nodes().contains(settings.nodeId()));
             elsewhere = all.keySet();
         }
         map = newest;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.History;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
+import io.balsa.model.Sender;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.monitor.Health;
@@ -14,16 +15,20 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Rpc;
 import io.balsa.shard.ShardHealth;
+import io.balsa.shard.ShardMeters;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.shards.ShardOperator;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -238,12 +243,15 @@ final class ShardMovesTest {
         cluster.load(LONG_ENOUGH);
 
         assertThat(replicas.get(1).storedShards()).containsExactly(FIRST);
-        assertThat(replicas.get(1)
-                        .shards()
-                        .positionOf(FIRST)
-                        .orElseThrow()
-                        .history()
-                        .origin())
+        assertKeepsButAvoidsItsFolder(replicas.get(1));
+
+        moveAllBack();
+        assertKeepsButAvoidsItsFolder(replicas.get(1));
+    }
+
+    private static void assertKeepsButAvoidsItsFolder(ShardedNode former) {
+        assertThat(former.storedShards()).contains(FIRST);
+        assertThat(former.shards().positionOf(FIRST).orElseThrow().history().origin())
                 .isEqualTo(History.Origin.RECOVERED);
     }
 
@@ -293,6 +301,33 @@ final class ShardMovesTest {
     }
 
     @Test
+    void aGreetingFromBeforeTheOthersWereSetBackDeletesNothing() {
+        List<ShardedNode> others = replicas.subList(1, 3);
+        List<Runnable> setBack =
+                others.stream().map(one -> one.snapshotOf(FIRST::equals)).toList();
+        cluster.load(LONG_ENOUGH);
+        cluster.environment().runtime().runFor(LONG_ENOUGH);
+        cluster.nodes()
+                .forEach(one ->
+                        one.drop(message -> message instanceof ClientRequest || isInFirstShardWithNode(message)));
+
+        setBack.forEach(Runnable::run);
+        others.forEach(ShardedNode::boot);
+        operator.drain(node);
+        operator.awaitWhole(List.of(FIRST));
+        cluster.load(LONG_ENOUGH);
+
+        assertThat(node.storedShards()).contains(FIRST);
+    }
+
+    private boolean isInFirstShardWithNode(Object message) {
+        Predicate<Sender> matches = sender -> sender.group().equals(FIRST)
+                && List.of(sender.from(), sender.to()).contains(node.id());
+        return (message instanceof Rpc rpc && matches.test(rpc.sender()))
+                || (message instanceof Hello hello && matches.test(hello.sender()));
+    }
+
+    @Test
     void aNodeIsNotReadyWhileItLagsAndNotHealthyWhileAShardHasNoLeader() {
         node.lose(FIRST::equals);
         node.boot();
@@ -308,5 +343,8 @@ final class ShardMovesTest {
 
         assertThat(health.readiness()).singleElement().matches(Health.Check::ok);
         assertThat(health.health()).containsExactly(new Health.Check("shards", false, FIRST + " has no leader"));
+        MeterRegistry registry = new SimpleMeterRegistry();
+        ShardMeters unused = new ShardMeters(node.shards(), registry);
+        assertThat(registry.get("raft.shards.leaderless").gauge().value()).isEqualTo(1);
     }
 }

@@ -110,6 +110,11 @@ public final class PeerLink {
         return lastOfSameHistory;
     }
 
+    /** Leaves {@link #lastOfSameHistory} empty until the next such greeting. */
+    public void forgetSameHistory() {
+        lastOfSameHistory = Optional.empty();
+    }
+
     /** Whether the peer's last message had no tag. */
     public boolean isUntagged() {
         return untagged;
