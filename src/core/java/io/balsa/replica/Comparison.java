@@ -86,6 +86,9 @@ final class Comparison {
 
     private static SortedSet<String> differing(Digests one, Digests other, Predicate<Digests.Part> counts) {
         SortedSet<String> names = new TreeSet<>();
+        if (one.equals(other)) {
+            return names;
+        }
         for (Digests.Part part : one.parts()) {
             if (counts.test(part) && other.parts().stream().anyMatch(part::contradicts)) {
                 names.add(part.name());

@@ -113,11 +113,14 @@ final class PeerMachines {
      * machines as this server, except the typed ones for which it names no version.
      */
     static List<String> namedBy(Hello.Replica peer, List<String> own, List<String> typed) {
+        if (peer.machines().isPresent()) {
+            return peer.machines().get();
+        }
         List<String> versioned =
                 peer.versions().stream().map(MachineVersion::machine).toList();
-        return peer.machines().orElseGet(() -> own.stream()
+        return own.stream()
                 .filter(name -> !typed.contains(name) || versioned.contains(name))
-                .toList());
+                .toList();
     }
 
     /** Returns whether this server's main machine is not that of a majority. */

@@ -33,7 +33,11 @@ final class PeerReplicas {
     /** The other members that have said anything, in a map that the caller may change. */
     SortedMap<NodeId, Hello.Replica> ofMembers() {
         SortedMap<NodeId, Hello.Replica> replicas = new TreeMap<>();
-        otherMembers().forEach(member -> of(member).ifPresent(replica -> replicas.put(member, replica)));
+        for (NodeId member : node.configuration().members().keySet()) {
+            if (!member.equals(node.id())) {
+                of(member).ifPresent(replica -> replicas.put(member, replica));
+            }
+        }
         return replicas;
     }
 

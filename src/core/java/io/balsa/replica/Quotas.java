@@ -64,8 +64,9 @@ final class Quotas {
                         Stream.of(ownOnDisk()), known.stream().map(Hello.Replica::diskQuota))
                 .toList();
         Decisions before = now.decisions();
-        return now.with(before.withQuota(smallest(onHeap, allKnown, before.quotaBytes()))
-                .withDiskQuota(agreedOnDisk(onDisk, allKnown, before.diskQuota(), applied.usage())));
+        Decisions next = before.withQuota(smallest(onHeap, allKnown, before.quotaBytes()))
+                .withDiskQuota(agreedOnDisk(onDisk, allKnown, before.diskQuota(), applied.usage()));
+        return next.equals(before) ? now : now.with(next);
     }
 
     /**

@@ -33,7 +33,7 @@ public final class Greetings {
         warnAboutOwnDisk();
         node.workers().storage().recordFormatLevel(node.committedConfiguration().formatLevel());
         node.peers().greet(this::greeting);
-        node.peers().reportReachability(node.logger(), node.recorder());
+        node.peers().reportReachability(node::logger, node.recorder());
         node.recorder().reportCommitIndex();
     }
 

@@ -25,6 +25,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 
@@ -329,16 +330,16 @@ public final class Peers {
     }
 
     /** Logs and publishes once when a peer has fallen silent, and once when it is heard again. */
-    public void reportReachability(Logger log, Recorder recorder) {
+    public void reportReachability(Supplier<Logger> log, Recorder recorder) {
         for (PeerLink link : links.values()) {
             if (!link.hasReachabilityChanged() || !isMember(link.peer())) {
                 continue;
             }
             recorder.reachabilityChanged(link.peer(), link.isReportedDown());
             if (link.isReportedDown()) {
-                log.warn("{}: {} is silent; it gets no entries until it is heard", self, link.peer());
+                log.get().warn("{}: {} is silent; it gets no entries until it is heard", self, link.peer());
             } else {
-                log.info("{}: {} is heard", self, link.peer());
+                log.get().info("{}: {} is heard", self, link.peer());
             }
         }
     }
