@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
 import io.balsa.client.Shards;
+import io.balsa.it.fixture.Browser;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
@@ -75,6 +76,20 @@ final class ShardedNodesIT {
         nodes.close();
         threeNodesRestore(backup);
         aShardIsRecovered();
+        theDashboardListsTheShards();
+    }
+
+    /** It comes last, because a machine without a browser skips the rest of the test. */
+    private void theDashboardListsTheShards() throws Exception {
+        try (Browser browser = Browser.open()) {
+            browser.go(urls.get("node-1"));
+            Waiting.await(
+                    "the link is shown", () -> browser.element("to-shards").isDisplayed());
+            browser.click("to-shards");
+            Waiting.await("each shard has a row with its leader", () -> SET.groups().stream()
+                    .allMatch(group -> browser.text("rows").contains(group + "node-")));
+            assertThat(browser.complaints()).isEmpty();
+        }
     }
 
     /**

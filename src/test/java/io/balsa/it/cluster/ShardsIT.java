@@ -25,6 +25,7 @@ import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.LogEntry;
 import io.balsa.model.ShardSet;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.tls.CertificateAuthority;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -148,7 +150,24 @@ final class ShardsIT {
 
             carriesMoreThanASmallFrame(shards.of("large"));
             open(nodes.get(0)).all().forEach(ShardsIT::servesAnyReplica);
+            releasesTheSessionsOfShards(remote, shards.of("large"));
         }
+    }
+
+    /** The shutdown hook of a node does this. */
+    private void releasesTheSessionsOfShards(Connection client, BalsaClient shard) throws Exception {
+        Supplier<Integer> sessions = () -> addresses.stream()
+                .mapToInt(address -> Waiting.join(shard.admin().nodes().status(address))
+                        .replica()
+                        .map(AdminReply.Replica::sessions)
+                        .orElse(0))
+                .max()
+                .orElseThrow();
+        int before = sessions.get();
+
+        Waiting.join(client.runtime().releaseSessions());
+
+        Waiting.await("the session has ended", () -> sessions.get() < before);
     }
 
     /** Stale reads and subscriptions prefer the node of the client, which may lack the shard. */

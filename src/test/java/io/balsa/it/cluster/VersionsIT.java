@@ -13,6 +13,7 @@ import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Version;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.released.Release;
@@ -29,6 +30,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -125,6 +127,28 @@ final class VersionsIT {
     @Tag("soak")
     void aClusterIsUpgradedNodeByNodeAndAllGoBackUnderLoad(Release release) throws Exception {
         upgrade(release, 3, id -> nodes.start(id));
+    }
+
+    @Test
+    @Tag("soak")
+    void anUpgradedClusterGetsShardsInASecondRoundUnderLoad() throws Exception {
+        upgrade(Release.last(), 0, id -> nodes.start(id));
+        String set = "raft.shards.accounts { count = 2, state-machine = " + KeyValueMachine.class.getName() + " }";
+
+        try (CounterClient pulse = CounterClient.start(connect(), "second-round", PULSE)) {
+            counterClient = pulse;
+            replace(3, Turn.LEADER_LAST, id -> today.startWith(id, set));
+            pulse.endAndVerify();
+            assertThat(pulse.failures()).isEmpty();
+        }
+
+        try (Connection client = connect()) {
+            KeyValueClient shard = new KeyValueClient(
+                    Waiting.served(() -> client.shards("accounts")).of("acme").connection());
+            Waiting.served(() -> shard.startPut("greeting", "in a shard"));
+            assertThat(shard.get("greeting")).contains("in a shard");
+            assertThat(new KeyValueClient(client).get("greeting")).contains("hello");
+        }
     }
 
     private void upgrade(Release release, int goingBack, Start asReleased) throws Exception {
