@@ -71,12 +71,12 @@ final class InsideNode {
         if (count < 0) {
             return Raft.start(config, Boolean.getBoolean(WITH_BANKS) ? Banks.beside(new NoState()) : new NoState());
         }
-        Config set = ConfigFactory.parseMap(Map.of("raft.shards." + ShardedLoad.SET + ".count", count));
+
         Supplier<StateMachine> machine =
                 () -> NamedMachines.of(new KeyValueMachine()).with(Troublemaker.NAME, new Troublemaker());
         return count == 0
                 ? Raft.start(config, machine.get())
-                : Raft.start(set.withFallback(config), machine.get(), Map.of(ShardedLoad.SET, machine));
+                : Raft.start(config, machine.get(), Map.of(ShardedLoad.SET, machine));
     }
 
     private void carryOut(String line) {

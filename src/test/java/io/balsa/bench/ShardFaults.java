@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
         description = "Shards on three nodes: idle, under a long load, beside a blocked one, and after kill -9.")
 final class ShardFaults implements Callable<Integer> {
     private static final int NODES = 3;
+    private static final int CORE = 1000;
     private static final int IN_FLIGHT_EACH = 64;
 
     @Option(names = "--shards", paramLabel = "N", description = "How many shards; default: 12.")
@@ -35,8 +36,8 @@ final class ShardFaults implements Callable<Integer> {
     @Option(names = "--millicores", paramLabel = "M", description = "The limit of a node; needs root; default: 150.")
     private int millicores = 150;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "Seconds of load without a limit; default: 180.")
-    private int warmup = 180;
+    @Option(names = "--warmup", paramLabel = "S", description = "Seconds of load without a limit; default: 60.")
+    private int warmup = 60;
 
     @Option(names = "--steady", paramLabel = "S", description = "Seconds of the long load; default: 600.")
     private int steady = 600;
@@ -56,21 +57,32 @@ final class ShardFaults implements Callable<Integer> {
                 || IntStream.of(steady, seconds, turns).anyMatch(value -> value < 1)) {
             throw new LocalFailure("choose 2 to 100 shards, and at least 1 for the other options");
         }
-        cluster = new ShardedLoad(NODES, shards);
-        ProgressDisplay.phase("%s: load for %d s", cluster.name(), warmup + steady);
-        cluster.run(IN_FLIGHT_EACH * shards, warmup);
-        Waiting.await("even leaders", cluster::hasEvenLeaders);
+        // What bin/node.sh chooses under such a limit. It cannot see this one, which is set after the start.
+        String flags = millicores < CORE ? "-XX:TieredStopAtLevel=1" : "";
+        warmUp(ShardedLoad.standalone(NODES, shards, flags));
         try (ProcessorLimit limit = new ProcessorLimit()) {
             cluster.limit(limit, millicores);
             ShardGrowth.print(cluster.measure(IN_FLIGHT_EACH * shards, steady));
             cluster.idle(seconds);
             print("shards-idle", cluster.idle(seconds) + " millicores each");
-            isolation();
         }
         for (int turn = 0; turn < turns; turn++) {
             kill(cluster.nodes().iterator().next()); // always the same, so that the survivors stay warm
         }
+        cluster.stop();
+        warmUp(ShardedLoad.embedded(NODES, shards, flags));
+        try (ProcessorLimit limit = new ProcessorLimit()) {
+            cluster.limit(limit, millicores);
+            isolation();
+        }
         return 0;
+    }
+
+    private void warmUp(ShardedLoad started) throws Exception {
+        cluster = started;
+        ProgressDisplay.phase("%s: warming up for %d s", cluster.name(), warmup);
+        cluster.run(IN_FLIGHT_EACH * shards, warmup);
+        Waiting.await("even leaders", cluster::hasEvenLeaders);
     }
 
     private void isolation() throws Exception {

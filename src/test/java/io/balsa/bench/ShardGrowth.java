@@ -83,7 +83,7 @@ final class ShardGrowth implements Callable<Integer> {
     }
 
     private ShardedLoad warm(int size, int count) throws IOException, LocalFailure {
-        ShardedLoad cluster = new ShardedLoad(size, count);
+        ShardedLoad cluster = ShardedLoad.embedded(size, count, "");
         ProgressDisplay.phase("%s: warming up, %d s", cluster.name(), warmup * size);
 
         loads.forEach(inFlight -> cluster.run(inFlight, warmup * size / loads.size()));

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 final class ShardedLoad {
     static final String SET = "bench";
 
+    private static final String HEAP = "-Xms512m -Xmx512m ";
     private static final int VALUE_BYTES = 256;
     private static final int FILLING_BYTES = 8192;
     private static final int FILLING_IN_FLIGHT = 64;
@@ -42,19 +43,36 @@ final class ShardedLoad {
     private final List<BalsaClient> groups;
     private final String name;
 
-    /** @param shards 0 for nodes that have only the main group */
-    ShardedLoad(int nodes, int shards) throws IOException, LocalFailure {
+    private ShardedLoad(int nodes, int shards, NodeCommandLine command) throws IOException, LocalFailure {
         this.name = (shards == 0 ? "one group" : shards + " shards") + " on " + nodes + " nodes";
         ProgressDisplay.phase("%s: starting", name);
         Path folder = Files.createTempDirectory(Path.of(System.getProperty("bench.folder")), "cluster");
-        NodeCommandLine command = InsideNode.launch(
-                Path.of(System.getProperty("bench.home")), "-Xms512m -Xmx512m -D" + InsideNode.SHARDS + "=" + shards);
-        this.cluster = LocalCluster.start(command, folder, nodes, List.of());
+        List<String> settings = shards == 0 ? List.of() : List.of("raft.shards." + SET + ".count = " + shards);
+        this.cluster = LocalCluster.start(command, folder, nodes, settings);
         // Nine cold JVMs on two cores need longer than LocalCluster waits for a leader.
         Waiting.served(() -> cluster.connection().submit(ClientSource.put(0, 1)));
         this.groups = shards == 0
                 ? List.of(cluster.connection())
                 : Waiting.served(() -> cluster.connection().shards(SET)).all();
+    }
+
+    /**
+     * Starts programs whose groups have a {@link Troublemaker} beside their key-value store.
+     *
+     * @param shards 0 for nodes that have only the main group
+     */
+    static ShardedLoad embedded(int nodes, int shards, String flags) throws IOException, LocalFailure {
+        return new ShardedLoad(
+                nodes, shards, InsideNode.launch(home(), HEAP + flags + " -D" + InsideNode.SHARDS + "=" + shards));
+    }
+
+    /** Starts nodes with {@code bin/node.sh}, which uses the class archive if there is one. */
+    static ShardedLoad standalone(int nodes, int shards, String flags) throws IOException, LocalFailure {
+        return new ShardedLoad(nodes, shards, NodeCommandLine.script(home(), HEAP + flags));
+    }
+
+    private static Path home() {
+        return Path.of(System.getProperty("bench.home"));
     }
 
     String name() {
@@ -164,5 +182,13 @@ final class ShardedLoad {
                 .map(ProcessUsage::of)
                 .mapToDouble(ProcessUsage::cpuMicros)
                 .sum();
+    }
+
+    /** Closes the client, and kills the nodes. */
+    void stop() throws IOException {
+        cluster.close();
+        for (NodeProcess node : nodes()) {
+            node.kill();
+        }
     }
 }
