@@ -1,23 +1,25 @@
 package io.balsa.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.client.tunnel.Failover;
+import io.balsa.client.tunnel.Frame;
+import io.balsa.client.tunnel.TunnelSocket;
+import io.balsa.config.HttpClientSettings;
+import io.balsa.protocol.Request;
+import io.balsa.protocol.Target;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.List;
 import java.util.Set;
-import io.balsa.client.tunnel.TunnelSocket;
 import java.util.concurrent.BlockingQueue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AutoClose;
-import com.typesafe.config.ConfigFactory;
-import io.balsa.config.HttpClientSettings;
 import java.util.concurrent.ConcurrentHashMap;
-import io.balsa.protocol.Target;
-import org.junit.jupiter.api.BeforeEach;
 import java.util.concurrent.LinkedBlockingQueue;
-import io.balsa.client.tunnel.Failover;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.balsa.protocol.Request;
-import io.balsa.client.tunnel.Frame;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 /**
  * When the client on HTTP leaves its node. The tunnels are real, but the test sets the time.
  *
@@ -44,7 +46,8 @@ final class LeavingANodeTest implements TunnelSocket.Listener {
     @BeforeEach
     void connect() throws Exception {
         nodes = new ScriptedNode();
-        failover = new Failover(HttpClientSettings.of(List.of(nodes.url()), ConfigFactory.empty()), TARGET, this, () -> {});
+        failover = new Failover(
+                HttpClientSettings.of(List.of(nodes.url()), ConfigFactory.empty()), TARGET, this, () -> {});
         now = System.nanoTime();
         assertMovesAfter(Duration.ZERO);
     }

@@ -45,7 +45,7 @@ final class NatAndProxyIT {
     private static final List<String> PROGRAMS = List.of(LAPTOP, PLAIN, CHECKING);
 
     private static final String COUNTING = "(counted|watched|fence) \\d+";
-private static final String PROXY = "http://127.0.0.1:8080";
+    private static final String PROXY = "http://127.0.0.1:8080";
     private static final long SILENCE_SECONDS = Long.getLong("balsa.proxy.silence", 60);
 
     /** How many changes each program must see after a fault, before that fault ends. */
@@ -250,8 +250,10 @@ private static final String PROXY = "http://127.0.0.1:8080";
             try {
                 programs.await(program, progress);
             } catch (AssertionError failed) {
-                List<String> rest = programs.said(program).stream().filter(line -> !line.matches(COUNTING)).toList();
-throw new AssertionError(program + " does not go on: " + rest + nodes.said(), failed);
+                List<String> rest = programs.said(program).stream()
+                        .filter(line -> !line.matches(COUNTING))
+                        .toList();
+                throw new AssertionError(program + " does not go on: " + rest + nodes.said(), failed);
             }
             assertThat(programs.said(program))
                     .filteredOn(line -> line.startsWith("lost"))
