@@ -4,7 +4,6 @@ import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
-import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
@@ -13,12 +12,10 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.role.peer.PeerLink;
 import io.balsa.role.state.HostedShards;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -32,13 +29,13 @@ final class ShardReplica {
     private final HostedShards.OfShard host;
     private final long startedAt;
 
-    /** The leader that has reported that the shard has left this node. */
-    private Optional<NodeId> successor = Optional.empty();
+    private final Succession succession;
 
     ShardReplica(Node node, AppliedIndex applied, HostedShards.OfShard host) {
         this.node = node;
         this.applied = applied;
         this.host = host;
+        this.succession = new Succession(node, host);
         this.startedAt = node.clock().now();
     }
 
@@ -124,7 +121,7 @@ final class ShardReplica {
     }
 
     void report(List<Alarm> alarms) {
-        seekSuccessor();
+        succession.seek();
         Configuration now = node.configuration();
         Usage usage = applied.usage();
         boolean isCommitted = node.log().configurationIndex() <= node.commitIndex();
@@ -143,46 +140,7 @@ final class ShardReplica {
                         usage.usedBytes(),
                         usage.onDisk().usedBytes(),
                         alarms.stream().filter(Alarm::critical).map(Alarm::name).toList()),
-                successor.filter(this::isContinuedBy).isPresent());
-    }
-
-    /** Greetings from before the report prove nothing, because their sender may have been set back since. */
-    private void seekSuccessor() {
-        Map<NodeId, String> addresses = host.addresses();
-        Optional<NodeId> reported = host.successor().filter(addresses::containsKey);
-        if (!reported.equals(successor)) {
-            reported.filter(node.peers()::knows).map(node.peers()::link).ifPresent(PeerLink::forgetSameHistory);
-            successor = reported;
-        }
-        node.peers().endSeeking();
-        successor.ifPresent(leader -> node.peers().seek(leader, addresses.get(leader)));
-    }
-
-    /**
-     * After a forced recovery, or when other replicas were set back to old copies, this folder may have the only
-     * copy of some commands. The greetings compare the two logs, and raise the alarm if they have parted.
-     */
-    private boolean isContinuedBy(NodeId leader) {
-        return node.history().isBlank()
-                || (node.peers().knows(leader)
-                        && node.otherHistories().differenceOf(leader).isEmpty()
-                        && node.peers()
-                                .link(leader)
-                                .lastOfSameHistory()
-                                .filter(this::coversCommitted)
-                                .isPresent());
-    }
-
-    /** A lineage that does not reach back far enough shows no difference, and so proves nothing. */
-    private boolean coversCommitted(Hello leader) {
-        long committed = node.history().committed();
-        boolean reachesBack = committed == 0
-                || leader.sender()
-                        .history()
-                        .flatMap(HistoryTag::claim)
-                        .map(claim -> claim.lineage().termAt(committed).isPresent())
-                        .orElse(true);
-        return reachesBack && leader.replica().map(Hello.Replica::appliedIndex).orElse(0L) >= Math.max(1, committed);
+                succession.fate());
     }
 
     private boolean isSilent(NodeId member) {

@@ -21,12 +21,27 @@ record FileShardDisks(Settings node) implements ShardDisks {
 
     @Override
     public void delete(String group) throws IOException {
-        Path folder = GroupSettings.folder(node, group).toAbsolutePath();
         finishDeleting(group);
+        rename(group, renamed(group));
+        finishDeleting(group);
+    }
+
+    @Override
+    public String setAside(String group) throws IOException {
+        Path free = Stream.iterate(1, number -> number + 1)
+                .map(number -> GroupSettings.folder(node, group + ".kept-" + number))
+                .filter(name -> !Files.exists(name, LinkOption.NOFOLLOW_LINKS))
+                .findFirst()
+                .orElseThrow();
+        rename(group, free);
+        return free.toString();
+    }
+
+    private void rename(String group, Path target) throws IOException {
+        Path folder = GroupSettings.folder(node, group).toAbsolutePath();
         if (Files.exists(folder)) {
-            Files.move(folder, renamed(group), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
             new FileDisk(folder.getParent()).forceDir("");
-            finishDeleting(group);
         }
     }
 

@@ -20,7 +20,7 @@ final class LocalShard implements HostedShards.OfShard {
     private volatile boolean full;
 
     /** @param at monotonic, ns */
-    private record Reported(ShardReport report, boolean leads, boolean isContinued, long at) {}
+    private record Reported(ShardReport report, boolean leads, HostedShards.Fate fate, long at) {}
 
     LocalShard(LocalShards all, Assignment saved) {
         this.all = all;
@@ -48,9 +48,8 @@ final class LocalShard implements HostedShards.OfShard {
         return last.map(Reported::report);
     }
 
-    /** Whether the {@link #successor} has all that is committed here. */
-    boolean isContinued() {
-        return last.filter(Reported::isContinued).isPresent();
+    HostedShards.Fate fate() {
+        return last.map(Reported::fate).orElse(HostedShards.Fate.STAY);
     }
 
     /** Returns the last report if the server leads, and has not hung since this moment. */
@@ -78,13 +77,13 @@ final class LocalShard implements HostedShards.OfShard {
     public Optional<NodeId> successor() {
         return all.map()
                 .leader(saved.group())
-                .filter(leader -> leader.hasLeft(all.settings().nodeId()))
+                .filter(leader -> all.released().contains(saved.group()))
                 .map(ShardReport::node);
     }
 
     @Override
-    public void report(ShardReport report, boolean isContinued) {
-        last = Optional.of(new Reported(report, view.isLeader(), isContinued, all.nanos()));
+    public void report(ShardReport report, HostedShards.Fate fate) {
+        last = Optional.of(new Reported(report, view.isLeader(), fate, all.nanos()));
     }
 
     @Override

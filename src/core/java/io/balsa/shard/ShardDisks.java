@@ -13,6 +13,11 @@ public interface ShardDisks {
     /** Deletes the folder of a group. After a crash it is whole or gone. */
     void delete(String group) throws IOException;
 
+    /**
+     * Gives the folder of a group an unused name, under which no node opens or deletes it, and returns that name.
+     */
+    String setAside(String group) throws IOException;
+
     /** Frees the room of a folder whose deletion a crash has interrupted. */
     default void finishDeleting(String group) throws IOException {}
 }

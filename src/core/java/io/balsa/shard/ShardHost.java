@@ -72,7 +72,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Rpc.class, rpc -> route(rpc.sender().group(), rpc))
+                .onMessage(Rpc.class, this::onRpc)
                 .onMessage(
                         ClientRequest.class, request -> route(request.target().group(), request))
                 .onMessage(Hello.class, hello -> route(hello.sender().group(), hello))
@@ -86,6 +86,15 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .onMessage(ShardSupervisor.Failed.class, failed -> fail(failed.cause()))
                 .onSignal(ChildFailed.class, failed -> fail(failed.getCause()))
                 .build();
+    }
+
+    private Behavior<Object> onRpc(Rpc rpc) {
+        String group = rpc.sender().group();
+        return isReleased(group) ? this : route(group, rpc);
+    }
+
+    private boolean isReleased(String group) {
+        return servers.shards().released().contains(group);
     }
 
     /**
@@ -108,8 +117,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
             map.sharding().layouts().forEach(layout -> assign(map, layout));
         }
         map.sharding().shards().forEach((group, shard) -> {
-            if (supervisors.containsKey(group)
-                    && !shard.isOn(servers.node().settings().nodeId())) {
+            boolean leaves =
+                    isReleased(group) || !shard.isOn(servers.node().settings().nodeId());
+            if (leaves && supervisors.containsKey(group)) {
                 map.leader(group).map(ShardSupervisor.Leave::new).ifPresent(supervisors.get(group)::tell);
             }
         });

@@ -1,8 +1,10 @@
 package io.balsa.shard;
 
 import io.balsa.machine.replica.PoisonCommandException;
+import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.ShardReport;
+import io.balsa.role.state.HostedShards.Fate;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.threads.ActorLog;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.ActorInitializationException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -42,7 +45,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private final Logger log;
     private Assignment newest;
     private Optional<ActorRef<RaftMessage>> server = Optional.empty();
-    private boolean leaving;
+    private Fate fate = Fate.STAY;
     private int roundsKept;
 
     sealed interface Command {}
@@ -50,13 +53,13 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     /** A committed layout says this about the shard. */
     record Assign(Assignment shard) implements Command {}
 
-    /** The layout has the shard on other nodes, and its leader says this. */
+    /** The layout has taken the shard from this folder, and its leader says this. */
     record Leave(ShardReport leader) implements Command {}
 
     private enum Retry implements Command {
         START,
         SAVE,
-        DELETE
+        REMOVE
     }
 
     /** What has become of a shard's server. */
@@ -66,7 +69,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
 
     record Paused(String group) implements Report {}
 
-    /** The supervisor has deleted the folder, and ends. */
+    /** The supervisor has deleted the folder or set it aside, and ends. */
     record Left(String group) implements Report {}
 
     record Failed(ShardFailure cause) implements Report {}
@@ -94,19 +97,23 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Retry.DELETE, this::delete)
-                .onMessage(Command.class, any -> leaving, any -> this)
+                .onMessageEquals(Retry.REMOVE, this::removeFolder)
+                .onMessage(Command.class, any -> fate != Fate.STAY, any -> this)
                 .onMessageEquals(Retry.START, this::start)
                 .onMessageEquals(Retry.SAVE, this::save)
                 .onMessage(Assign.class, this::onAssign)
                 .onMessage(Leave.class, leave -> onLeave(leave.leader()))
-                .onSignal(Terminated.class, ended -> leaving, ended -> delete())
+                .onSignal(Terminated.class, ended -> fate != Fate.STAY, ended -> removeFolder())
                 .onSignal(ChildFailed.class, failed -> onFailed(failed.getCause()))
                 .build();
     }
 
     private Optional<LocalShard> local() {
         return Optional.ofNullable(servers.shards().running().get(group));
+    }
+
+    private Set<String> released() {
+        return servers.shards().released();
     }
 
     private Behavior<Command> start() {
@@ -134,7 +141,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     /** The server learns of an order only when it is on disk, because its greetings promise that. */
     private Behavior<Command> save() {
         try {
-            if (local().isPresent()) {
+            if (local().isPresent() && !released().contains(group)) {
                 servers.stored().folder(group).update(newest).ifPresent(local().get()::onSaved);
             }
         } catch (StorageFullException full) {
@@ -149,10 +156,10 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
 
     private Behavior<Command> onLeave(ShardReport leader) {
         if (local().filter(own -> isLeftBy(leader, own)).isPresent()) {
-            log.info(
-                    "The shard is on {} now, so this node deletes its folder",
-                    leader.order().nodes());
-            leaving = true;
+            released().add(group);
+        }
+        fate = local().map(LocalShard::fate).orElse(Fate.STAY);
+        if (fate != Fate.STAY) {
             server.ifPresent(getContext()::stop);
             pause();
         } else if (++roundsKept == ROUNDS_BEFORE_WARNING) {
@@ -169,19 +176,30 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
      * an order that it has saved, and that would be newer than this one.
      */
     private boolean isLeftBy(ShardReport leader, LocalShard own) {
-        boolean isElsewhere = leader.hasLeft(servers.node().settings().nodeId());
+        NodeId self = servers.node().settings().nodeId();
+        boolean isElsewhere = leader.hasLeft(self) && !leader.node().equals(self);
         boolean isCurrent = leader.order().revision() >= own.order().revision();
-        return isElsewhere && isCurrent && own.isContinued();
+        return isElsewhere && isCurrent;
     }
 
-    private Behavior<Command> delete() {
+    private Behavior<Command> removeFolder() {
         try {
-            servers.disks().delete(group);
+            if (fate == Fate.DELETE) {
+                servers.disks().delete(group);
+                log.info("The shard has left this node, which has deleted its folder");
+            } else {
+                String kept = servers.disks().setAside(group);
+                log.warn(
+                        "The shard has left this node, but may lack entries of its folder, which is now {}. Delete it"
+                                + " unless other replicas were set back to old copies; see shards.md#a-folder-stays-after-a-move",
+                        kept);
+            }
+            released().remove(group);
             host.tell(new Left(group));
             return Behaviors.stopped();
         } catch (IOException | UncheckedIOException failed) {
-            log.warn("The folder cannot be deleted yet, so the shard cannot come back here: {}", failed.toString());
-            timers.startSingleTimer(Retry.DELETE, Duration.ofMinutes(1));
+            log.warn("The folder cannot be removed yet, so the shard cannot come back here: {}", failed.toString());
+            timers.startSingleTimer(Retry.REMOVE, Duration.ofMinutes(1));
             return this;
         }
     }

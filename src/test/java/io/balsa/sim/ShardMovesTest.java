@@ -57,6 +57,7 @@ final class ShardMovesTest {
                     .hasSize(SET.count());
         }
         assertThat(replicas).allMatch(drained -> drained.storedShards().isEmpty());
+        assertThat(replicas).allMatch(drained -> drained.setAside().isEmpty());
 
         operator.balance();
         operator.awaitRest();

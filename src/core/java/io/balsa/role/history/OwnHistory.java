@@ -102,6 +102,15 @@ public final class OwnHistory {
         return new HistoryTag(own, receiverHas.test(own) ? Optional.empty() : Optional.of(claim()));
     }
 
+    /**
+     * Returns the lineage that a peer's tag stands for; empty if the tag was made for an earlier fingerprint.
+     */
+    public Optional<Lineage> lineageOf(HistoryTag tag) {
+        return tag.claim()
+                .map(Claim::lineage)
+                .or(() -> Optional.of(store.current().followed()).filter(shared -> tag.fingerprint() == fingerprint()));
+    }
+
     /** Whether the folder belongs to no history yet: its log is empty, and no snapshot is on its way into it. */
     public boolean isBlank() {
         return log.isEmpty() && arriving.index() == 0;

@@ -21,6 +21,18 @@ import java.util.Optional;
 public record HostedShards(Optional<OfMain> main, Optional<OfShard> shard) {
     public static final HostedShards NONE = new HostedShards(Optional.empty(), Optional.empty());
 
+    /** What becomes of a folder that its shard has left. */
+    public enum Fate {
+        /** The logs have not been compared yet, or they have parted and an operator must choose. */
+        STAY,
+        /** The shard has committed every entry of the folder. */
+        DELETE,
+        /**
+         * The folder may have entries that the shard lacks, and no server can tell whether they were acknowledged.
+         */
+        SET_ASIDE
+    }
+
     /** The process, as the main group sees it. */
     public interface OfMain {
         Hello.DeclaredShards declared();
@@ -40,15 +52,15 @@ public record HostedShards(Optional<OfMain> main, Optional<OfShard> shard) {
         /** The addresses of all nodes, as far as the main group knows them. */
         Map<NodeId, String> addresses();
 
-        /** The leader that reports that the shard has left this node. */
+        /** The leader of the shard, once the shard has left this folder. */
         Optional<NodeId> successor();
 
         /**
          * Called before each round of greetings.
          *
-         * @param isContinued whether the {@link #successor} has shown that it has all that is committed here
+         * @param fate by what the {@link #successor} has shown of its log
          */
-        void report(ShardReport report, boolean isContinued);
+        void report(ShardReport report, Fate fate);
 
         /** Takes the events, because subscribers of the event stream would take them for those of the main group. */
         void hear(RaftEvent event);

@@ -33,6 +33,7 @@ import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.ForcedConfiguration;
 import io.balsa.trace.Trace;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ public final class ShardedNode {
     private final ShardHistories histories;
     private final Function<NodeId, ShardedNode> others;
     private final SortedMap<String, SimDisk> folders = new TreeMap<>();
+    private final List<SimDisk> setAside = new ArrayList<>();
     private NodeShards declared = NodeShards.NONE;
     private Optional<SimProcess> process = Optional.empty();
     private Optional<ActorRef<RaftMessage>> host = Optional.empty();
@@ -140,9 +142,12 @@ public final class ShardedNode {
     /** Kills the process, and makes this node the only member of a shard, as {@code recover} does. */
     public void recover(String group) {
         kill();
-        StorageOptions options = new StorageOptions(
+        ForcedConfiguration.recover(folder(group), storageOptions(group), SimEnvironment.configuration(List.of(id())));
+    }
+
+    public StorageOptions storageOptions(String group) {
+        return new StorageOptions(
                 settings.clusterId(), group, id(), true, settings.storage().segmentBytes(), 0, () -> 0);
-        ForcedConfiguration.recover(folder(group), options, SimEnvironment.configuration(List.of(id())));
     }
 
     /** From now on, the messages that match do not reach this node. */
@@ -165,6 +170,11 @@ public final class ShardedNode {
                 .filter(group -> !group.equals(settings.group())
                         && !folder(group).names().isEmpty())
                 .toList();
+    }
+
+    /** Returns the folders that it has kept under another name. */
+    public List<SimDisk> setAside() {
+        return List.copyOf(setAside);
     }
 
     /** Returns why the last process has ended by itself, if it has. */
@@ -230,6 +240,14 @@ public final class ShardedNode {
         public void delete(String group) throws IOException {
             histories.onDeleted(group, StorageIdentity.read(open(group)).storageId());
             folders.remove(group);
+        }
+
+        @Override
+        public String setAside(String group) throws IOException {
+            SimDisk folder = folder(group);
+            delete(group);
+            setAside.add(folder);
+            return group + ".kept";
         }
     }
 }

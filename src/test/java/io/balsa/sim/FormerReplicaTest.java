@@ -1,0 +1,105 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.Settings;
+import io.balsa.model.EntryId;
+import io.balsa.model.Lineage;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.sim.disk.SimDisk;
+import io.balsa.sim.server.Tuning;
+import io.balsa.sim.shards.ShardOperator;
+import io.balsa.sim.shards.ShardedCluster;
+import io.balsa.sim.shards.ShardedNode;
+import io.balsa.storage.Storage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A shard leaves a crashed node while its two other replicas are set back to old copies. The node's folder then
+ * has the only copy of acknowledged commands, although it cannot prove that.
+ */
+@Tag("slow")
+final class FormerReplicaTest {
+    private static final ShardSet SET = new ShardSet("accounts", 1, 3);
+    private static final String SHARD = SET.group(0);
+    private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
+
+    private static final Settings.Snapshots KEEPING_NO_LOG = new Settings.Snapshots(
+            Long.MAX_VALUE, 1, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 1, 1024, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
+
+    private final ShardedCluster cluster = new ShardedCluster(1, 4, SET, Tuning.TIGHT.withSnapshots(KEEPING_NO_LOG));
+    private final ShardOperator operator = new ShardOperator(cluster);
+    private final List<ShardedNode> replicas =
+            cluster.found().replicas().get(0).stream().map(cluster::node).toList();
+    private final ShardedNode node = replicas.get(0);
+    private final List<ShardedNode> others = replicas.subList(1, 3);
+    private final SimDisk folder = node.folder(SHARD);
+
+    @Test
+    void aDrainKeepsACommandWhoseCommitTheReplicaHasNotSaved() {
+        drainAfterOthersForget(() -> cluster.awaitServed(SET.groups()));
+        EntryId before = lastEntry();
+
+        node.boot();
+        operator.awaitRest();
+
+        assertThat(node.setAside()).containsExactly(folder);
+        assertThat(lastEntry()).isEqualTo(before);
+    }
+
+    /** No greeting of the shard reaches the node before the leader sends it entries again. */
+    @Test
+    void aMoveBackKeepsAFolderThatHasMissedMoreLeadersThanALineageNames() {
+        drainAfterOthersForget(() -> cluster.load(Duration.ofSeconds(2)));
+        for (int i = 0; i < 2 * Lineage.MAX_TERMS; i++) {
+            operator.ask(
+                    SHARD,
+                    new AdminQuestion.Transfer(
+                            Optional.of(others.get(i % 2).id().name())));
+        }
+        operator.ask(SHARD, AdminQuestion.Plain.TAKE_SNAPSHOT);
+        EntryId before = lastEntry();
+        node.drop(message -> message instanceof ClientRequest
+                || (message instanceof Hello hello && hello.sender().group().equals(SHARD)));
+        node.boot();
+        cluster.load(LONG_ENOUGH);
+
+        operator.balance();
+        operator.drain(others.get(0));
+        cluster.load(LONG_ENOUGH);
+        assertThat(lastEntry()).isEqualTo(before);
+        node.drop(ClientRequest.class::isInstance);
+        operator.awaitRest();
+
+        assertThat(node.setAside()).containsExactly(folder);
+        assertThat(lastEntry()).isEqualTo(before);
+        assertThat(node.storedShards()).containsExactly(SHARD);
+    }
+
+    /** No command is sent to the old copies, because they would apply it. */
+    private void drainAfterOthersForget(Runnable commands) {
+        cluster.load(LONG_ENOUGH);
+        List<Runnable> setBack =
+                others.stream().map(one -> one.snapshotOf(SHARD::equals)).toList();
+        commands.run();
+        node.kill();
+        cluster.nodes().forEach(one -> one.drop(ClientRequest.class::isInstance));
+        setBack.forEach(Runnable::run);
+        others.forEach(ShardedNode::boot);
+        operator.drain(node);
+        operator.awaitWhole(SET.groups());
+    }
+
+    private EntryId lastEntry() {
+        try (Storage copy = Storage.open(folder.syncedCopy(), node.storageOptions(SHARD))) {
+            return copy.log().last();
+        }
+    }
+}
