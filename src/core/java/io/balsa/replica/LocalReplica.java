@@ -136,6 +136,13 @@ public final class LocalReplica implements Replica {
         return isSuspended() || poison.isOvertaken() ? 0 : usualPriority();
     }
 
+    @Override
+    public boolean defersTo(NodeId peer) {
+        int own = priority();
+        return node.peers().link(peer).priority() > own
+                && (own == 0 || shard.isEmpty() || shard.get().isToLead(peer));
+    }
+
     private int usualPriority() {
         return shard.isPresent()
                 ? shard.get().priority()

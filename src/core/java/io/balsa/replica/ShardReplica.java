@@ -57,6 +57,16 @@ final class ShardReplica {
         return logged().orElseGet(host::order).priorityOf(node.id());
     }
 
+    /**
+     * Whether the leadership would stay with this peer. Its greeting does not tell, because that may still have the
+     * priority of the order before.
+     */
+    boolean isToLead(NodeId peer) {
+        ShardOrder order = logged().orElseGet(host::order);
+        NodeId first = order.nodes().get(0);
+        return peer.equals(first) || (hasMembersOf(order) && !node.peers().mayLead(first));
+    }
+
     private Optional<ShardOrder> logged() {
         return node.configuration().decisions().sharding().order();
     }

@@ -14,6 +14,7 @@ import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Rpc;
+import io.balsa.protocol.TimeoutNow;
 import io.balsa.shard.ShardHealth;
 import io.balsa.shard.ShardMeters;
 import io.balsa.sim.server.SimEnvironment;
@@ -27,7 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,25 @@ final class ShardMovesTest {
                 .containsExactlyElementsOf(node.layouts().get(0).replicas().stream()
                         .map(nodes -> nodes.get(0))
                         .toList());
+    }
+
+    /** Each change of the leader pauses the shard. */
+    @Test
+    void noNodeThatIsToLeaveTakesOverDuringAMove() {
+        cluster.load(LONG_ENOUGH.multipliedBy(3));
+        Set<NodeId> askedToLead = new TreeSet<>();
+        cluster.nodes()
+                .forEach(one -> one.drop(message -> {
+                    if (message instanceof TimeoutNow) {
+                        askedToLead.add(one.id());
+                    }
+                    return false;
+                }));
+
+        operator.drain(replicas.toArray(ShardedNode[]::new));
+        operator.awaitRest();
+
+        assertThat(askedToLead).isNotEmpty().noneMatch(asked -> replicas.contains(cluster.node(asked)));
     }
 
     @Test

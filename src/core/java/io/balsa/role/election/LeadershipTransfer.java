@@ -253,8 +253,7 @@ public final class LeadershipTransfer {
     }
 
     private boolean isPreferred(NodeId other) {
-        return node.peers().knows(other)
-                && node.peers().link(other).priority() > node.replica().priority();
+        return node.peers().knows(other) && node.replica().defersTo(other);
     }
 
     /**

@@ -42,7 +42,7 @@ public final class Relocation {
         learners.retain(now);
         List<NodeId> surplus = now.members().keySet().stream()
                 .filter(member -> !destination.voters().contains(member))
-                .sorted(Comparator.comparing(heard::contains))
+                .sorted(Comparator.<NodeId, Boolean>comparing(heard::contains).thenComparing(node.id()::equals))
                 .toList();
         boolean allVote = now.voters().containsAll(destination.voters());
         Stream.concat(
@@ -56,7 +56,10 @@ public final class Relocation {
                 .ifPresent(reconfiguration::step);
     }
 
-    /** @param surplus the members that are to leave, the silent ones first */
+    /**
+     * @param surplus the members that are to leave: the silent ones first, and the leader last, so that it hands
+     *     over to a server that stays
+     */
     private Optional<MembershipChange> towardVote(
             NodeId server, Replica.Destination destination, List<NodeId> surplus) {
         Configuration now = node.configuration();

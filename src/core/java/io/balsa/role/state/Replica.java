@@ -28,6 +28,9 @@ public interface Replica {
     /** How much this server is preferred as a leader: its configured priority, or 0 while another should lead. */
     int priority();
 
+    /** Whether a leader should hand over to this peer, which must be known, because the peer is preferred. */
+    boolean defersTo(NodeId peer);
+
     /** Whether this server may answer the client. If not, the client must wait or ask another server. */
     boolean mayAnswer(ClientRequest request);
 

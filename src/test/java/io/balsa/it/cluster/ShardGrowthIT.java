@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
+import io.balsa.history.Operation;
 import io.balsa.it.fixture.ContendingClient;
 import io.balsa.it.fixture.ContendingClients;
 import io.balsa.it.fixture.KeyValueClient;
@@ -15,8 +16,10 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.MalformedException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -132,29 +135,38 @@ final class ShardGrowthIT {
     }
 
     private List<Integer> shardFolders() {
+        return folders("accounts-\\d+|.*deleting");
+    }
+
+    private List<Integer> folders(String pattern) {
         return nodes.ids().stream()
-                .map(id -> nodes.data(id).getParent().toFile().list().length - 1)
+                .map(id -> nodes.data(id).getParent().toFile().list((parent, name) -> name.matches(pattern)).length)
                 .toList();
     }
 
     private void judge(long begin, long end) throws Exception {
-        long longest = 0;
+        List<Duration> pauses = new ArrayList<>();
         for (ContendingClients clients : contenders) {
             clients.awaitEachIsAnswered();
             List<ContendingClient.Note> notes = clients.end();
             ContendingClients.judge(notes);
-            longest = Math.max(
-                    longest,
-                    notes.stream()
-                            .map(ContendingClient.Note::operation)
-                            .filter(one -> one.invoked() > begin && one.invoked() < end)
-                            .mapToLong(one -> one.answered() - one.invoked())
-                            .max()
-                            .orElseThrow());
+            Operation slowest = notes.stream()
+                    .map(ContendingClient.Note::operation)
+                    .filter(one -> one.invoked() > begin && one.invoked() < end)
+                    .max(Comparator.comparing(ShardGrowthIT::took))
+                    .orElseThrow();
+            System.out.println(
+                    "accounts-" + pauses.size() + ": " + took(slowest).toMillis() + " ms from "
+                            + Instant.now().minusNanos(System.nanoTime() - slowest.invoked()));
+            pauses.add(took(slowest));
         }
-        System.out.println("the slowest request during the moves without a fault took "
-                + Duration.ofNanos(longest).toMillis() + " ms");
-        assertThat(Duration.ofNanos(longest)).isLessThan(Duration.ofSeconds(20));
+        Duration longest = Collections.max(pauses);
+        System.out.println("the slowest request during the moves without a fault took " + longest.toMillis() + " ms");
+        assertThat(longest).isLessThan(Duration.ofSeconds(20));
+    }
+
+    private static Duration took(Operation operation) {
+        return Duration.ofNanos(operation.answered() - operation.invoked());
     }
 
     private void withNewcomers(String... line) {
