@@ -16,7 +16,7 @@ in_each_shard() {
 has_shard_folders() {
     local n
     [ "$(for n in $(seq 0 $(($# - 1))); do
-        k exec "balsa-$n" -- ls "/data/balsa-$n" | grep -c '^accounts-'
+        k exec "balsa-$n" -- ls "/data/balsa-$n" | grep -cx 'accounts-[0-9]*'
     done | sort | xargs)" = "$*" ]
 }
 

@@ -42,11 +42,6 @@ public record ShardReport(
         alarms = List.copyOf(alarms);
     }
 
-    /** Whether the shard has come to rest without this node. */
-    public boolean hasLeft(NodeId other) {
-        return carriedOut && !order.nodes().contains(other);
-    }
-
     /**
      * Chooses between two servers that both claim to lead a shard. Usually one of them has just been deposed. But
      * it may be an old copy of a former replica, or a node that was recovered without need, and their terms say

@@ -143,6 +143,11 @@ public final class LocalReplica implements Replica {
                 && (own == 0 || shard.isEmpty() || shard.get().isToLead(peer));
     }
 
+    @Override
+    public boolean mayReplicateTo(NodeId member) {
+        return shard.isEmpty() || shard.get().mayReplicateTo(member);
+    }
+
     private int usualPriority() {
         return shard.isPresent()
                 ? shard.get().priority()

@@ -54,7 +54,7 @@ final class ShardReplica {
     }
 
     int priority() {
-        return logged().orElseGet(host::order).priorityOf(node.id());
+        return order().priorityOf(node.id());
     }
 
     /**
@@ -62,9 +62,13 @@ final class ShardReplica {
      * priority of the order before.
      */
     boolean isToLead(NodeId peer) {
-        ShardOrder order = logged().orElseGet(host::order);
+        ShardOrder order = order();
         NodeId first = order.nodes().get(0);
         return peer.equals(first) || (hasMembersOf(order) && !node.peers().mayLead(first));
+    }
+
+    private ShardOrder order() {
+        return logged().orElseGet(host::order);
     }
 
     private Optional<ShardOrder> logged() {
@@ -97,10 +101,25 @@ final class ShardReplica {
      * its state, because it may be asked to lead at once.
      */
     private boolean isPrepared(Hello.Replica learner, ShardOrder order) {
-        boolean hasSaved = learner.revision().orElse(-1L) >= order.revision();
-        return hasSaved
+        return hasSaved(learner, order)
                 && !learner.suspended()
                 && learner.appliedIndex() >= Math.min(applied.get(), node.log().configurationIndex());
+    }
+
+    /**
+     * Until a learner has saved the order, its folder may be one that the shard has left, and must stay as it is.
+     */
+    boolean mayReplicateTo(NodeId member) {
+        return !node.configuration().isLearner(member)
+                || node.peers()
+                        .lastHello(member)
+                        .flatMap(Hello::replica)
+                        .filter(learner -> hasSaved(learner, order()))
+                        .isPresent();
+    }
+
+    private static boolean hasSaved(Hello.Replica learner, ShardOrder order) {
+        return learner.revision().orElse(-1L) >= order.revision();
     }
 
     private boolean hasMembersOf(ShardOrder order) {
@@ -141,7 +160,7 @@ final class ShardReplica {
                         node.id(),
                         node.currentTerm(),
                         node.history().position(),
-                        logged().orElseGet(host::order),
+                        order(),
                         isCommitted && logged().filter(this::hasMembersOf).isPresent(),
                         now.members().keySet().stream().filter(now::isVoter).toList(),
                         now.members().keySet().stream().filter(this::isSilent).toList(),

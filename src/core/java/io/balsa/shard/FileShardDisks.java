@@ -7,13 +7,17 @@ import io.balsa.storage.GuardedDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The folders of shards beside that of the main group. A folder is renamed before its files are deleted. */
 record FileShardDisks(Settings node) implements ShardDisks {
+    private static final String KEPT = ".kept-";
+
     @Override
     public Disk open(String group) {
         return new GuardedDisk(new FileDisk(GroupSettings.folder(node, group)));
@@ -27,14 +31,24 @@ record FileShardDisks(Settings node) implements ShardDisks {
     }
 
     @Override
-    public String setAside(String group) throws IOException {
+    public void setAside(String group) throws IOException {
         Path free = Stream.iterate(1, number -> number + 1)
-                .map(number -> GroupSettings.folder(node, group + ".kept-" + number))
+                .map(number -> GroupSettings.folder(node, group + KEPT + number))
                 .filter(name -> !Files.exists(name, LinkOption.NOFOLLOW_LINKS))
                 .findFirst()
                 .orElseThrow();
         rename(group, free);
-        return free.toString();
+    }
+
+    @Override
+    public List<Path> kept(String group) throws IOException {
+        try (Stream<Path> folders = Files.list(node.dataDir().toAbsolutePath().getParent())) {
+            return folders.filter(folder -> folder.getFileName().toString().startsWith(group + KEPT))
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException firstStart) {
+            return List.of();
+        }
     }
 
     private void rename(String group, Path target) throws IOException {

@@ -3,6 +3,8 @@ package io.balsa.shard;
 import io.balsa.InternalApi;
 import io.balsa.storage.Disk;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 
 /** The place of a node's folders for shards. The simulator has its own. */
 @InternalApi
@@ -14,9 +16,14 @@ public interface ShardDisks {
     void delete(String group) throws IOException;
 
     /**
-     * Gives the folder of a group an unused name, under which no node opens or deletes it, and returns that name.
+     * Gives the folder of a group an unused name, under which no node opens or deletes it.
      */
-    String setAside(String group) throws IOException;
+    void setAside(String group) throws IOException;
+
+    /** Returns the folders of a group that were set aside. */
+    default List<Path> kept(String group) throws IOException {
+        return List.of();
+    }
 
     /** Frees the room of a folder whose deletion a crash has interrupted. */
     default void finishDeleting(String group) throws IOException {}

@@ -133,7 +133,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
             ActorRef<ShardSupervisor.Command> supervisor =
                     supervisors.get(layout.set().group(i));
             if (supervisor != null) {
-                supervisor.tell(new ShardSupervisor.Assign(Assignment.of(map, layout, i, node)));
+                supervisor.tell(new ShardSupervisor.Assign(
+                        Assignment.of(map, layout, i, node),
+                        layout.shards().get(i).settled()));
             } else if (layout.shards().get(i).isOn(node.nodeId())) {
                 supervise(Assignment.of(map, layout, i, node));
             }

@@ -2,6 +2,7 @@ package io.balsa.shard;
 
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardOrder;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.ShardReport;
 import io.balsa.role.state.HostedShards.Fate;
@@ -41,9 +42,11 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private final TimerScheduler<Command> timers;
     private final GroupServers servers;
     private final String group;
+    private final NodeId self;
     private final ActorRef<Report> host;
     private final Logger log;
     private Assignment newest;
+    private long savedRevision;
     private Optional<ActorRef<RaftMessage>> server = Optional.empty();
     private Fate fate = Fate.STAY;
     private int roundsKept;
@@ -51,7 +54,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     sealed interface Command {}
 
     /** A committed layout says this about the shard. */
-    record Assign(Assignment shard) implements Command {}
+    record Assign(Assignment shard, ShardOrder settled) implements Command {}
 
     /** The layout has taken the shard from this folder, and its leader says this. */
     record Leave(ShardReport leader) implements Command {}
@@ -85,6 +88,8 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         this.servers = servers;
         this.group = shard.group();
         this.newest = shard;
+        this.self = servers.node().settings().nodeId();
+        this.savedRevision = shard.order().revision();
         this.host = host;
         this.log = ActorLog.unlessOff(context.getLog(), context);
     }
@@ -119,6 +124,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private Behavior<Command> start() {
         try {
             ShardFolder.Claim claim = servers.setUp(newest);
+            savedRevision = claim.assignment().order().revision();
             LocalShard local = new LocalShard(servers.shards(), claim.assignment());
             server =
                     Optional.of(getContext().spawn(servers.shard(claim, local), "server", servers.dispatcherOf(group)));
@@ -133,8 +139,12 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         }
     }
 
+    /** The shard may come back before this process has heard that it has left. */
     private Behavior<Command> onAssign(Assign assign) {
         newest = assign.shard();
+        if (newest.order().nodes().contains(self) && isLeftUnder(assign.settled())) {
+            released().add(group);
+        }
         return save();
     }
 
@@ -142,7 +152,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private Behavior<Command> save() {
         try {
             if (local().isPresent() && !released().contains(group)) {
-                servers.stored().folder(group).update(newest).ifPresent(local().get()::onSaved);
+                servers.stored().folder(group).update(newest).ifPresent(this::onSaved);
             }
         } catch (StorageFullException full) {
             timers.startSingleTimer(Retry.SAVE, PAUSE);
@@ -154,11 +164,22 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         return this;
     }
 
+    private void onSaved(Assignment saved) {
+        savedRevision = saved.order().revision();
+        local().orElseThrow().onSaved(saved);
+    }
+
+    /** A leader on an old copy may count on a folder that the shard had left. */
     private Behavior<Command> onLeave(ShardReport leader) {
-        if (local().filter(own -> isLeftBy(leader, own)).isPresent()) {
+        if (leader.voters().contains(self)) {
+            return released().remove(group) ? save() : this;
+        }
+        if (leader.carriedOut() && !leader.node().equals(self) && isLeftUnder(leader.order())) {
             released().add(group);
         }
-        fate = local().map(LocalShard::fate).orElse(Fate.STAY);
+        fate = local().filter(own -> released().contains(group))
+                .map(LocalShard::fate)
+                .orElse(Fate.STAY);
         if (fate != Fate.STAY) {
             server.ifPresent(getContext()::stop);
             pause();
@@ -172,14 +193,12 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     }
 
     /**
-     * Whether the report proves that the shard does not count on this folder. The node gets a vote again only under
-     * an order that it has saved, and that would be newer than this one.
+     * Whether a shard that has carried out this order does not count on this folder. The node gets a vote again
+     * only under an order that it has saved, and that would be newer than this one.
      */
-    private boolean isLeftBy(ShardReport leader, LocalShard own) {
-        NodeId self = servers.node().settings().nodeId();
-        boolean isElsewhere = leader.hasLeft(self) && !leader.node().equals(self);
-        boolean isCurrent = leader.order().revision() >= own.order().revision();
-        return isElsewhere && isCurrent;
+    private boolean isLeftUnder(ShardOrder order) {
+        boolean isCurrent = order.revision() >= savedRevision;
+        return isCurrent && !order.nodes().contains(self);
     }
 
     private Behavior<Command> removeFolder() {
@@ -188,11 +207,8 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                 servers.disks().delete(group);
                 log.info("The shard has left this node, which has deleted its folder");
             } else {
-                String kept = servers.disks().setAside(group);
-                log.warn(
-                        "The shard has left this node, but may lack entries of its folder, which is now {}. Delete it"
-                                + " unless other replicas were set back to old copies; see shards.md#a-folder-stays-after-a-move",
-                        kept);
+                servers.disks().setAside(group);
+                servers.stored().warnOfKeptFolders(group);
             }
             released().remove(group);
             host.tell(new Left(group));

@@ -43,6 +43,7 @@ record StoredShards(Environment node, NodeShards declared, ShardDisks disks) {
     private boolean find(ShardSet set, String group, Consumer<Assignment> found) {
         try {
             finishDeleting(group);
+            warnOfKeptFolders(group);
             Optional<ShardFolder.Claim> claim = folder(group).claim();
             claim.ifPresent(one -> requireInPlace(one, set, group));
             claim.map(ShardFolder.Claim::assignment).ifPresent(found);
@@ -51,6 +52,16 @@ record StoredShards(Environment node, NodeShards declared, ShardDisks disks) {
             throw new ShardFailure(group, new StorageException("cannot read the folder", failed));
         } catch (CorruptionException damaged) {
             throw new ShardFailure(group, damaged);
+        }
+    }
+
+    void warnOfKeptFolders(String group) throws IOException {
+        for (Path folder : disks.kept(group)) {
+            QueuedLogger.of(StoredShards.class)
+                    .warn(
+                            "{} is an old replica with entries that its shard may lack. Delete it, unless other"
+                                    + " replicas were set back to old copies; see shards.md#a-folder-stays-after-a-move",
+                            folder);
         }
     }
 

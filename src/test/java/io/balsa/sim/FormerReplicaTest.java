@@ -9,6 +9,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Rpc;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.server.Tuning;
 import io.balsa.sim.shards.ShardOperator;
@@ -20,10 +21,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A shard leaves a crashed node while its two other replicas are set back to old copies. The node's folder then
- * has the only copy of acknowledged commands, although it cannot prove that.
+ * A shard leaves a crashed node while its two other replicas are set back to old copies. The node's folder may
+ * then have the only copy of acknowledged commands, although it cannot prove that.
  */
 @Tag("slow")
 final class FormerReplicaTest {
@@ -54,9 +57,10 @@ final class FormerReplicaTest {
         assertThat(lastEntry()).isEqualTo(before);
     }
 
-    /** No greeting of the shard reaches the node before the leader sends it entries again. */
-    @Test
-    void aMoveBackKeepsAFolderThatHasMissedMoreLeadersThanALineageNames() {
+    /** The logs are not compared before the move back, and after a restart the node hears of that move late. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMoveBackKeepsAFolderThatHasMissedMoreLeadersThanALineageNames(boolean restarts) {
         drainAfterOthersForget(() -> cluster.load(Duration.ofSeconds(2)));
         for (int i = 0; i < 2 * Lineage.MAX_TERMS; i++) {
             operator.ask(
@@ -66,14 +70,20 @@ final class FormerReplicaTest {
         }
         operator.ask(SHARD, AdminQuestion.Plain.TAKE_SNAPSHOT);
         EntryId before = lastEntry();
-        node.drop(message -> message instanceof ClientRequest
-                || (message instanceof Hello hello && hello.sender().group().equals(SHARD)));
+        node.drop(FormerReplicaTest::isRequestOrGreetingOfShard);
         node.boot();
         cluster.load(LONG_ENOUGH);
 
         operator.balance();
         operator.drain(others.get(0));
         cluster.load(LONG_ENOUGH);
+        if (restarts) {
+            node.kill();
+            node.drop(message ->
+                    message instanceof Rpc rpc && !rpc.sender().group().equals(SHARD));
+            node.boot();
+            cluster.load(LONG_ENOUGH);
+        }
         assertThat(lastEntry()).isEqualTo(before);
         node.drop(ClientRequest.class::isInstance);
         operator.awaitRest();
@@ -81,6 +91,37 @@ final class FormerReplicaTest {
         assertThat(node.setAside()).containsExactly(folder);
         assertThat(lastEntry()).isEqualTo(before);
         assertThat(node.storedShards()).containsExactly(SHARD);
+    }
+
+    @Test
+    void aFolderThatOldCopiesStillCountAsAVoterGoesBackToWork() {
+        cluster.load(LONG_ENOUGH);
+        cluster.nodes().forEach(one -> one.drop(ClientRequest.class::isInstance));
+        cluster.load(LONG_ENOUGH);
+        node.kill();
+        cluster.load(LONG_ENOUGH);
+        List<Runnable> setBack =
+                others.stream().map(one -> one.snapshotOf(SHARD::equals)).toList();
+        operator.drain(node);
+        operator.awaitWhole(SET.groups());
+        node.drop(FormerReplicaTest::isRequestOrGreetingOfShard);
+        node.boot();
+        cluster.load(LONG_ENOUGH);
+        EntryId before = lastEntry();
+
+        cluster.nodes().stream().filter(one -> !replicas.contains(one)).forEach(ShardedNode::kill);
+        setBack.forEach(Runnable::run);
+        others.forEach(ShardedNode::boot);
+        node.drop(ClientRequest.class::isInstance);
+        cluster.load(LONG_ENOUGH.multipliedBy(2));
+
+        assertThat(node.storedShards()).containsExactly(SHARD);
+        assertThat(lastEntry().index()).isGreaterThan(before.index());
+    }
+
+    private static boolean isRequestOrGreetingOfShard(Object message) {
+        return message instanceof ClientRequest
+                || (message instanceof Hello hello && hello.sender().group().equals(SHARD));
     }
 
     /** No command is sent to the old copies, because they would apply it. */

@@ -201,7 +201,9 @@ final class ShardMovesTest {
         List<Hello> old = drainUnnoticed();
         operator.ask(MAIN, AdminQuestion.Plain.TAKE_SNAPSHOT);
         Runnable setBack = node.snapshotOf(MAIN::equals);
+        node.drop(any -> false);
         moveAllBack();
+        operator.awaitRest();
 
         setBack.run();
         node.drop(message -> isOfMain(message) && !old.contains(message));

@@ -180,6 +180,9 @@ public final class Replication {
     }
 
     private void replicate(NodeId follower) {
+        if (!node.replica().mayReplicateTo(follower)) {
+            return;
+        }
         Progress progress = followers.get(follower);
         boolean lost = progress.isBulkInFlight()
                 && progress.isBulkOverdue(

@@ -31,6 +31,9 @@ public interface Replica {
     /** Whether a leader should hand over to this peer, which must be known, because the peer is preferred. */
     boolean defersTo(NodeId peer);
 
+    /** Whether a leader may send entries and snapshots to this member now. It always may to a voter. */
+    boolean mayReplicateTo(NodeId member);
+
     /** Whether this server may answer the client. If not, the client must wait or ask another server. */
     boolean mayAnswer(ClientRequest request);
 

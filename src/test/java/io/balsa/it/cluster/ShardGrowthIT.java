@@ -134,13 +134,14 @@ final class ShardGrowthIT {
         nodes.await("the nodes have " + wanted + " shards", () -> shardFolders().equals(wanted));
     }
 
+    /** Does not count a folder that was set aside, as that of a killed leader may be. */
     private List<Integer> shardFolders() {
-        return folders("accounts-\\d+|.*deleting");
-    }
-
-    private List<Integer> folders(String pattern) {
         return nodes.ids().stream()
-                .map(id -> nodes.data(id).getParent().toFile().list((parent, name) -> name.matches(pattern)).length)
+                .map(id -> nodes.data(id)
+                        .getParent()
+                        .toFile()
+                        .list((parent, name) -> name.matches("accounts-\\d+|.*deleting"))
+                        .length)
                 .toList();
     }
 

@@ -243,11 +243,10 @@ public final class ShardedNode {
         }
 
         @Override
-        public String setAside(String group) throws IOException {
+        public void setAside(String group) throws IOException {
             SimDisk folder = folder(group);
             delete(group);
             setAside.add(folder);
-            return group + ".kept";
         }
     }
 }
