@@ -15,6 +15,7 @@ import java.util.function.BinaryOperator;
  *
  * @param position the newest entry that it knows as committed, with its history
  * @param order the newest one in its log
+ * @param committed whether that order and the voters are committed
  * @param carriedOut whether the nodes of that order are its only members, all vote, and that is committed
  * @param silent the members that it does not hear with the folder that it knows them by
  * @param usedBytes the size of its state on the heap
@@ -28,6 +29,7 @@ public record ShardReport(
         long term,
         Optional<HistoryTag.Claim> position,
         ShardOrder order,
+        boolean committed,
         boolean carriedOut,
         List<NodeId> voters,
         List<NodeId> silent,
@@ -40,6 +42,22 @@ public record ShardReport(
         voters = List.copyOf(voters);
         silent = List.copyOf(silent);
         alarms = List.copyOf(alarms);
+    }
+
+    /**
+     * Whether the shard does not count on a node's folder, and never will unless the folder saves a newer order. A
+     * learner gets entries and a vote only under an order that it has saved.
+     *
+     * @param saved the order in that folder
+     */
+    public boolean hasLeft(NodeId other, ShardOrder saved) {
+        boolean isCurrent = order.revision() > saved.revision() || (carriedOut && order.revision() == saved.revision());
+        return committed && isCurrent && !voters.contains(other) && !node.equals(other);
+    }
+
+    /** Whether a node's folder may save a newer order: as the leader, or as a voter under that order. */
+    public boolean countsOn(NodeId other, ShardOrder newer) {
+        return node.equals(other) || (voters.contains(other) && order.revision() >= newer.revision());
     }
 
     /**

@@ -161,6 +161,7 @@ final class ShardReplica {
                         node.currentTerm(),
                         node.history().position(),
                         order(),
+                        isCommitted && logged().isPresent(),
                         isCommitted && logged().filter(this::hasMembersOf).isPresent(),
                         now.members().keySet().stream().filter(now::isVoter).toList(),
                         now.members().keySet().stream().filter(this::isSilent).toList(),

@@ -29,8 +29,7 @@ final class Succession {
     /** Greets the leader. Its earlier greetings prove nothing, because it may have been set back since. */
     void seek() {
         Map<NodeId, String> addresses = host.addresses();
-        Optional<NodeId> reported =
-                host.successor().filter(leader -> addresses.containsKey(leader) && !leader.equals(node.id()));
+        Optional<NodeId> reported = host.successor().filter(addresses::containsKey);
         if (!reported.equals(successor)) {
             reported.filter(node.peers()::knows).map(node.peers()::link).ifPresent(PeerLink::forgetSameHistory);
             successor = reported;
@@ -59,7 +58,7 @@ final class Succession {
     private Fate judge(Hello leader) {
         long applied = leader.replica().map(Hello.Replica::appliedIndex).orElse(0L);
         Optional<Lineage> lineage = leader.sender().history().flatMap(node.history()::lineageOf);
-        if (lineage.isEmpty() || applied < Math.max(1, node.history().committed())) {
+        if (lineage.isEmpty() || applied == 0) {
             return Fate.STAY;
         }
         EntryId last = node.log().last();

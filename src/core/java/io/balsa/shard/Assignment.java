@@ -75,6 +75,11 @@ record Assignment(
         out.number(Double.doubleToLongBits(share));
     }
 
+    /** The same, but with no newer order than this one. */
+    Assignment upTo(ShardOrder newest) {
+        return order.revision() > newest.revision() ? new Assignment(set, shard, first, newest, share, mayFound) : this;
+    }
+
     static Assignment read(ByteReader<CorruptionException> in) {
         ShardSet set = new ShardSet(in.text(), in.integer(), in.integer());
         int shard = in.integer();

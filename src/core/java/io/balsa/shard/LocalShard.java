@@ -77,7 +77,7 @@ final class LocalShard implements HostedShards.OfShard {
     public Optional<NodeId> successor() {
         return all.map()
                 .leader(saved.group())
-                .filter(leader -> all.released().contains(saved.group()))
+                .filter(leader -> leader.hasLeft(all.settings().nodeId(), order()))
                 .map(ShardReport::node);
     }
 

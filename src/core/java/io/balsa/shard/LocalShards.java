@@ -31,7 +31,6 @@ public final class LocalShards {
     private final NodeShards declared;
     private final LongSupplier nanos;
     private final Map<String, LocalShard> running = new ConcurrentSkipListMap<>();
-    private final Set<String> released = ConcurrentHashMap.newKeySet();
     private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private volatile ShardMap map = ShardMap.EMPTY;
@@ -119,14 +118,6 @@ public final class LocalShards {
 
     Map<String, LocalShard> running() {
         return running;
-    }
-
-    /**
-     * The shards that no longer count on their folder here. Such a folder takes no more entries or orders, so that
-     * a move back cannot overwrite it. Its server still greets, to compare the logs.
-     */
-    Set<String> released() {
-        return released;
     }
 
     /** Returns this process for the server of its main group.

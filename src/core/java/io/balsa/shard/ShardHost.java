@@ -72,7 +72,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Rpc.class, this::onRpc)
+                .onMessage(Rpc.class, rpc -> route(rpc.sender().group(), rpc))
                 .onMessage(
                         ClientRequest.class, request -> route(request.target().group(), request))
                 .onMessage(Hello.class, hello -> route(hello.sender().group(), hello))
@@ -86,15 +86,6 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .onMessage(ShardSupervisor.Failed.class, failed -> fail(failed.cause()))
                 .onSignal(ChildFailed.class, failed -> fail(failed.getCause()))
                 .build();
-    }
-
-    private Behavior<Object> onRpc(Rpc rpc) {
-        String group = rpc.sender().group();
-        return isReleased(group) ? this : route(group, rpc);
-    }
-
-    private boolean isReleased(String group) {
-        return servers.shards().released().contains(group);
     }
 
     /**
@@ -117,13 +108,18 @@ public final class ShardHost extends AbstractBehavior<Object> {
             map.sharding().layouts().forEach(layout -> assign(map, layout));
         }
         map.sharding().shards().forEach((group, shard) -> {
-            boolean leaves =
-                    isReleased(group) || !shard.isOn(servers.node().settings().nodeId());
-            if (leaves && supervisors.containsKey(group)) {
-                map.leader(group).map(ShardSupervisor.Leave::new).ifPresent(supervisors.get(group)::tell);
+            if (supervisors.containsKey(group) && isChangingHere(group, shard)) {
+                map.leader(group).map(ShardSupervisor.Led::new).ifPresent(supervisors.get(group)::tell);
             }
         });
         return this;
+    }
+
+    private boolean isChangingHere(String group, ShardLayout.Shard shard) {
+        LocalShard own = servers.shards().running().get(group);
+        return own != null
+                && (own.order().revision() < shard.order().revision()
+                        || !shard.isOn(servers.node().settings().nodeId()));
     }
 
     /** A replica that the layout leaves out gets the order too, because it may be the leader. */
@@ -133,9 +129,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
             ActorRef<ShardSupervisor.Command> supervisor =
                     supervisors.get(layout.set().group(i));
             if (supervisor != null) {
-                supervisor.tell(new ShardSupervisor.Assign(
-                        Assignment.of(map, layout, i, node),
-                        layout.shards().get(i).settled()));
+                supervisor.tell(new ShardSupervisor.Assign(Assignment.of(map, layout, i, node)));
             } else if (layout.shards().get(i).isOn(node.nodeId())) {
                 supervise(Assignment.of(map, layout, i, node));
             }

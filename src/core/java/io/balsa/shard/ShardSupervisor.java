@@ -2,7 +2,6 @@ package io.balsa.shard;
 
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.model.NodeId;
-import io.balsa.model.ShardOrder;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.ShardReport;
 import io.balsa.role.state.HostedShards.Fate;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.pekko.actor.ActorInitializationException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -42,11 +40,11 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private final TimerScheduler<Command> timers;
     private final GroupServers servers;
     private final String group;
-    private final NodeId self;
+
     private final ActorRef<Report> host;
     private final Logger log;
     private Assignment newest;
-    private long savedRevision;
+
     private Optional<ActorRef<RaftMessage>> server = Optional.empty();
     private Fate fate = Fate.STAY;
     private int roundsKept;
@@ -54,10 +52,10 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     sealed interface Command {}
 
     /** A committed layout says this about the shard. */
-    record Assign(Assignment shard, ShardOrder settled) implements Command {}
+    record Assign(Assignment shard) implements Command {}
 
-    /** The layout has taken the shard from this folder, and its leader says this. */
-    record Leave(ShardReport leader) implements Command {}
+    /** The layout has a newer order or other nodes for the shard, and its leader says this. */
+    record Led(ShardReport leader) implements Command {}
 
     private enum Retry implements Command {
         START,
@@ -88,8 +86,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         this.servers = servers;
         this.group = shard.group();
         this.newest = shard;
-        this.self = servers.node().settings().nodeId();
-        this.savedRevision = shard.order().revision();
+
         this.host = host;
         this.log = ActorLog.unlessOff(context.getLog(), context);
     }
@@ -107,7 +104,8 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                 .onMessageEquals(Retry.START, this::start)
                 .onMessageEquals(Retry.SAVE, this::save)
                 .onMessage(Assign.class, this::onAssign)
-                .onMessage(Leave.class, leave -> onLeave(leave.leader()))
+                .onMessage(Led.class, led -> local().map(own -> onLed(led.leader(), own))
+                        .orElse(this))
                 .onSignal(Terminated.class, ended -> fate != Fate.STAY, ended -> removeFolder())
                 .onSignal(ChildFailed.class, failed -> onFailed(failed.getCause()))
                 .build();
@@ -117,14 +115,10 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         return Optional.ofNullable(servers.shards().running().get(group));
     }
 
-    private Set<String> released() {
-        return servers.shards().released();
-    }
-
     private Behavior<Command> start() {
         try {
             ShardFolder.Claim claim = servers.setUp(newest);
-            savedRevision = claim.assignment().order().revision();
+
             LocalShard local = new LocalShard(servers.shards(), claim.assignment());
             server =
                     Optional.of(getContext().spawn(servers.shard(claim, local), "server", servers.dispatcherOf(group)));
@@ -139,21 +133,21 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         }
     }
 
-    /** The shard may come back before this process has heard that it has left. */
     private Behavior<Command> onAssign(Assign assign) {
         newest = assign.shard();
-        if (newest.order().nodes().contains(self) && isLeftUnder(assign.settled())) {
-            released().add(group);
-        }
+
         return save();
     }
 
-    /** The server learns of an order only when it is on disk, because its greetings promise that. */
+    /** Saves a new share or new addresses. A newer order waits for the leader's report. */
     private Behavior<Command> save() {
+        return local().map(own -> save(own, newest.upTo(own.order()))).orElse(this);
+    }
+
+    /** The server learns of an order only when it is on disk, because its greetings promise that. */
+    private Behavior<Command> save(LocalShard own, Assignment next) {
         try {
-            if (local().isPresent() && !released().contains(group)) {
-                servers.stored().folder(group).update(newest).ifPresent(this::onSaved);
-            }
+            servers.stored().folder(group).update(next).ifPresent(own::onSaved);
         } catch (StorageFullException full) {
             timers.startSingleTimer(Retry.SAVE, PAUSE);
         } catch (IOException failed) {
@@ -164,41 +158,31 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         return this;
     }
 
-    private void onSaved(Assignment saved) {
-        savedRevision = saved.order().revision();
-        local().orElseThrow().onSaved(saved);
+    /**
+     * Only a voter takes a newer order. Any other folder goes, also if the shard is to come back: as a learner it
+     * would be overwritten, whatever it has.
+     */
+    private Behavior<Command> onLed(ShardReport leader, LocalShard own) {
+        NodeId self = servers.node().settings().nodeId();
+        if (leader.hasLeft(self, own.order())) {
+            return leave(leader, own);
+        }
+        boolean isNewer = newest.order().revision() > own.order().revision();
+        return isNewer && leader.countsOn(self, newest.order()) ? save(own, newest) : this;
     }
 
-    /** A leader on an old copy may count on a folder that the shard had left. */
-    private Behavior<Command> onLeave(ShardReport leader) {
-        if (leader.voters().contains(self)) {
-            return released().remove(group) ? save() : this;
-        }
-        if (leader.carriedOut() && !leader.node().equals(self) && isLeftUnder(leader.order())) {
-            released().add(group);
-        }
-        fate = local().filter(own -> released().contains(group))
-                .map(LocalShard::fate)
-                .orElse(Fate.STAY);
+    private Behavior<Command> leave(ShardReport leader, LocalShard own) {
+        fate = own.fate();
         if (fate != Fate.STAY) {
             server.ifPresent(getContext()::stop);
             pause();
         } else if (++roundsKept == ROUNDS_BEFORE_WARNING) {
             log.warn(
                     "The shard is on {}, but its folder here stays: {} has not shown the same log; see shards.md",
-                    leader.order().nodes(),
+                    leader.voters(),
                     leader.node());
         }
         return this;
-    }
-
-    /**
-     * Whether a shard that has carried out this order does not count on this folder. The node gets a vote again
-     * only under an order that it has saved, and that would be newer than this one.
-     */
-    private boolean isLeftUnder(ShardOrder order) {
-        boolean isCurrent = order.revision() >= savedRevision;
-        return isCurrent && !order.nodes().contains(self);
     }
 
     private Behavior<Command> removeFolder() {
@@ -210,7 +194,6 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                 servers.disks().setAside(group);
                 servers.stored().warnOfKeptFolders(group);
             }
-            released().remove(group);
             host.tell(new Left(group));
             return Behaviors.stopped();
         } catch (IOException | UncheckedIOException failed) {

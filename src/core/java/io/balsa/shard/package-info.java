@@ -19,7 +19,8 @@
  * <ol>
  *   <li>The main group plans a numbered <em>order</em>, and begins it when its targets are free
  *       ({@code replica.ShardMoves}).
- *   <li>The old and the new nodes save the order in the shard's folder.
+ *   <li>The leader and the new nodes save the order in the shard's folder. The other voters do so when the leader
+ *       reports it.
  *   <li>The shard's leader writes it into its own log ({@code replica.ShardReplica}), and swaps the voters
  *       ({@code role.membership.Relocation}).
  *   <li>Its report reaches all nodes in the greetings of the main group, which settles the move.
@@ -31,12 +32,12 @@
  * <ul>
  *   <li>No shard is founded twice. A node founds it with one folder only, and each later folder joins. The first
  *       election needs all founders, and a set is not placed anew while a member has folders of it.
- *   <li>No old layout deletes a replica. A folder goes only when the shard has carried out an order without it, which
- *       is no older than the one that the folder has saved. And a learner gets entries and a vote only under an order
- *       that it has saved.
- *   <li>No history is erased. A folder that its shard has left takes no more entries or orders, unless a leader counts
- *       it as a voter again. It is deleted only if the leader shows the same history and has applied the folder's last
- *       entry ({@code replica.Succession}). When in doubt, the node renames it.
+ *   <li>No old layout deletes a replica. A folder goes only when a leader reports that it has no vote, under an order
+ *       that is no older than the one that the folder has saved. And a learner gets entries and a vote only under an
+ *       order that it has saved.
+ *   <li>No history is erased. Only a voter saves a newer order, so a shard that comes back begins with an empty folder.
+ *       The old one is deleted only if the leader shows the same history and has applied the folder's last entry
+ *       ({@code replica.Succession}). When in doubt, the node renames it.
  *   <li>The layout never overrules a shard's log. A shard takes only newer orders, and a main group that has lost
  *       orders takes them from the shards.
  *   <li>A shard does not wait for a majority of the main group: its folder has all that it needs to start.

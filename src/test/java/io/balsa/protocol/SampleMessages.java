@@ -34,6 +34,7 @@ final class SampleMessages {
             Optional.of(new HistoryTag.Claim(History.founded(2), Lineage.NONE, 4)),
             new ShardOrder(3, NODES),
             true,
+            true,
             NODES,
             NODES,
             4,

@@ -17,6 +17,10 @@ final class ShardReportTest {
     private static final ShardReport RIGHTFUL = report(1, 4, true, 2);
 
     private static ShardReport report(long history, long revision, boolean carriedOut, long term) {
+        return report(history, revision, true, carriedOut, term);
+    }
+
+    private static ShardReport report(long history, long revision, boolean committed, boolean carriedOut, long term) {
         List<NodeId> nodes = List.of(NodeId.of("n1"));
         Optional<HistoryTag.Claim> position =
                 Optional.of(new HistoryTag.Claim(History.restored(history), Lineage.NONE, 1));
@@ -26,6 +30,7 @@ final class ShardReportTest {
                 term,
                 position,
                 new ShardOrder(revision, nodes),
+                committed,
                 carriedOut,
                 nodes,
                 List.of(),
@@ -50,5 +55,20 @@ final class ShardReportTest {
         assertThat(List.of(choice.apply(rival, RIGHTFUL), choice.apply(RIGHTFUL, rival)))
                 .as(name)
                 .containsOnly(RIGHTFUL);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "an older order, 3, true, true, false",
+        "its order is under way, 4, true, false, false",
+        "its order is carried out, 4, true, true, true",
+        "a newer order that may be lost, 5, false, false, false",
+        "a newer order, 5, true, false, true"
+    })
+    void aFolderWithoutAVoteIsLeftWhenItCannotGetOne(
+            String name, long revision, boolean committed, boolean carriedOut, boolean left) {
+        assertThat(report(1, revision, committed, carriedOut, 2).hasLeft(NodeId.of("n2"), RIGHTFUL.order()))
+                .as(name)
+                .isEqualTo(left);
     }
 }

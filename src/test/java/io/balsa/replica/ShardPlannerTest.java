@@ -60,6 +60,7 @@ final class ShardPlannerTest {
                         Optional.empty(),
                         FIRST,
                         true,
+                        true,
                         FIRST.nodes(),
                         silent,
                         1,

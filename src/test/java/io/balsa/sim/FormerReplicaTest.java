@@ -37,7 +37,7 @@ final class FormerReplicaTest {
     private static final Settings.Snapshots KEEPING_NO_LOG = new Settings.Snapshots(
             Long.MAX_VALUE, 1, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 1, 1024, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
 
-    private final ShardedCluster cluster = new ShardedCluster(1, 4, SET, Tuning.TIGHT.withSnapshots(KEEPING_NO_LOG));
+    private final ShardedCluster cluster = new ShardedCluster(1, 5, SET, Tuning.TIGHT.withSnapshots(KEEPING_NO_LOG));
     private final ShardOperator operator = new ShardOperator(cluster);
     private final List<ShardedNode> replicas =
             cluster.found().replicas().get(0).stream().map(cluster::node).toList();
@@ -75,7 +75,7 @@ final class FormerReplicaTest {
         cluster.load(LONG_ENOUGH);
 
         operator.balance();
-        operator.drain(others.get(0));
+        operator.drain(others.toArray(ShardedNode[]::new));
         cluster.load(LONG_ENOUGH);
         if (restarts) {
             node.kill();
@@ -91,6 +91,35 @@ final class FormerReplicaTest {
         assertThat(node.setAside()).containsExactly(folder);
         assertThat(lastEntry()).isEqualTo(before);
         assertThat(node.storedShards()).containsExactly(SHARD);
+    }
+
+    /**
+     * The drain waits for a second target that never catches up, so no order without the node is ever carried out.
+     */
+    @Test
+    void aDrainThatIsTakenBackHalfWayKeepsTheFolder() {
+        forget(() -> cluster.awaitServed(SET.groups()));
+        EntryId before = lastEntry();
+        ShardedNode target = cluster.nodes().stream()
+                .filter(one -> !replicas.contains(one))
+                .findFirst()
+                .orElseThrow();
+        target.drop(
+                message -> message instanceof Rpc rpc && rpc.sender().group().equals(SHARD));
+        operator.drain(node, others.get(0));
+        cluster.load(LONG_ENOUGH);
+        node.drop(FormerReplicaTest::isRequestOrGreetingOfShard);
+        node.boot();
+        cluster.load(LONG_ENOUGH);
+
+        operator.balance();
+        operator.drain(target, others.get(0));
+        cluster.load(LONG_ENOUGH);
+        cluster.nodes().forEach(one -> one.drop(ClientRequest.class::isInstance));
+        operator.awaitRest();
+
+        assertThat(lastEntry()).isEqualTo(before);
+        assertThat(node.setAside()).containsExactly(folder);
     }
 
     @Test
@@ -111,7 +140,7 @@ final class FormerReplicaTest {
 
         cluster.nodes().stream().filter(one -> !replicas.contains(one)).forEach(ShardedNode::kill);
         setBack.forEach(Runnable::run);
-        others.forEach(ShardedNode::boot);
+        others.get(0).boot();
         node.drop(ClientRequest.class::isInstance);
         cluster.load(LONG_ENOUGH.multipliedBy(2));
 
@@ -124,8 +153,14 @@ final class FormerReplicaTest {
                 || (message instanceof Hello hello && hello.sender().group().equals(SHARD));
     }
 
-    /** No command is sent to the old copies, because they would apply it. */
     private void drainAfterOthersForget(Runnable commands) {
+        forget(commands);
+        operator.drain(node);
+        operator.awaitWhole(SET.groups());
+    }
+
+    /** No command is sent to the old copies, because they would apply it. */
+    private void forget(Runnable commands) {
         cluster.load(LONG_ENOUGH);
         List<Runnable> setBack =
                 others.stream().map(one -> one.snapshotOf(SHARD::equals)).toList();
@@ -134,8 +169,6 @@ final class FormerReplicaTest {
         cluster.nodes().forEach(one -> one.drop(ClientRequest.class::isInstance));
         setBack.forEach(Runnable::run);
         others.forEach(ShardedNode::boot);
-        operator.drain(node);
-        operator.awaitWhole(SET.groups());
     }
 
     private EntryId lastEntry() {

@@ -338,6 +338,7 @@ final class ShardMovesTest {
 
         setBack.forEach(Runnable::run);
         others.forEach(ShardedNode::boot);
+        cluster.load(LONG_ENOUGH); // so that the node leads no more, and does not append the order
         operator.drain(node);
         operator.awaitWhole(List.of(FIRST));
         cluster.load(LONG_ENOUGH);
