@@ -56,6 +56,9 @@ final class Succession {
      * lineage that does not reach back to that entry proves nothing.
      */
     private Fate judge(Hello leader) {
+        if (leader.replica().filter(replica -> replica.poisonIndex() != 0).isPresent()) {
+            return Fate.SET_ASIDE; // the leader applies nothing more, so no proof would come
+        }
         long applied = leader.replica().map(Hello.Replica::appliedIndex).orElse(0L);
         Optional<Lineage> lineage = leader.sender().history().flatMap(node.history()::lineageOf);
         if (lineage.isEmpty() || applied == 0) {

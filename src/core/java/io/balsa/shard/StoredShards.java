@@ -60,7 +60,8 @@ record StoredShards(Environment node, NodeShards declared, ShardDisks disks) {
             QueuedLogger.of(StoredShards.class)
                     .warn(
                             "{} is an old replica with entries that its shard may lack. Delete it, unless other"
-                                    + " replicas were set back to old copies; see shards.md#a-folder-stays-after-a-move",
+                                    + " replicas were set back to old copies;"
+                                    + " see shards.md#a-folder-stays-after-a-move",
                             folder);
         }
     }

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A shard leaves a crashed node while its two other replicas are set back to old copies. The node's folder may
- * then have the only copy of acknowledged commands, although it cannot prove that.
+ * What becomes of a folder that its shard has left. If the two other replicas were set back to old copies, it
+ * may have the only copy of acknowledged commands, although it cannot prove that.
  */
 @Tag("slow")
 final class FormerReplicaTest {
@@ -79,8 +79,7 @@ final class FormerReplicaTest {
         cluster.load(LONG_ENOUGH);
         if (restarts) {
             node.kill();
-            node.drop(message ->
-                    message instanceof Rpc rpc && !rpc.sender().group().equals(SHARD));
+            node.drop(message -> message instanceof Rpc && !isRpcOfShard(message));
             node.boot();
             cluster.load(LONG_ENOUGH);
         }
@@ -104,8 +103,7 @@ final class FormerReplicaTest {
                 .filter(one -> !replicas.contains(one))
                 .findFirst()
                 .orElseThrow();
-        target.drop(
-                message -> message instanceof Rpc rpc && rpc.sender().group().equals(SHARD));
+        target.drop(FormerReplicaTest::isRpcOfShard);
         operator.drain(node, others.get(0));
         cluster.load(LONG_ENOUGH);
         node.drop(FormerReplicaTest::isRequestOrGreetingOfShard);
@@ -146,6 +144,40 @@ final class FormerReplicaTest {
 
         assertThat(node.storedShards()).containsExactly(SHARD);
         assertThat(lastEntry().index()).isGreaterThan(before.index());
+    }
+
+    @Test
+    void aVoterKeepsItsFolderWhileItsSuccessorLags() {
+        SimDisk ofVoter = others.get(1).folder(SHARD);
+        cluster.nodes()
+                .forEach(one -> one.drop(message ->
+                        message instanceof ClientRequest || (!replicas.contains(one) && isRpcOfShard(message))));
+
+        operator.drain(others.get(1));
+        cluster.load(LONG_ENOUGH);
+
+        assertThat(others.get(1).folder(SHARD)).isSameAs(ofVoter);
+    }
+
+    /** Its leader applies nothing more, so it never shows that it has the folder's last entry. */
+    @Test
+    void aPoisonedShardLeavesAndComesBack() {
+        cluster.poison(SHARD);
+        cluster.load(LONG_ENOUGH.multipliedBy(4));
+        operator.drain(node);
+        operator.awaitWhole(SET.groups());
+
+        operator.balance();
+        operator.drain(others.toArray(ShardedNode[]::new));
+        operator.awaitRest();
+
+        assertThat(node.setAside()).containsExactly(folder);
+        operator.skipPoison(SHARD);
+        cluster.awaitServed(SET.groups());
+    }
+
+    private static boolean isRpcOfShard(Object message) {
+        return message instanceof Rpc rpc && rpc.sender().group().equals(SHARD);
     }
 
     private static boolean isRequestOrGreetingOfShard(Object message) {

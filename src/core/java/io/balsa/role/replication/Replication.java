@@ -199,6 +199,10 @@ public final class Replication {
         } else {
             progress.endSnapshot();
         }
+        sendEntries(follower, progress);
+    }
+
+    private void sendEntries(NodeId follower, Progress progress) {
         Settings.Replication limits = node.settings().replication();
         while (progress.nextIndex() <= node.log().last().index()
                 && progress.maySendEntries(limits, followers.isAtTotalLimit())) {
