@@ -75,6 +75,7 @@ final class ShardGrowthIT {
             long begin = System.nanoTime();
             growAndShrink(Optional.empty());
             long end = System.nanoTime();
+            assertThat(nodes.ids()).allSatisfy(this::assertNothingSetAside);
             for (int round = 0; round < ROUNDS; round++) {
                 growAndShrink(Optional.of(nodes.ids().get(round * 5 % 6)));
             }
@@ -143,6 +144,10 @@ final class ShardGrowthIT {
                         .list((parent, name) -> name.matches("accounts-\\d+|.*deleting"))
                         .length)
                 .toList();
+    }
+
+    private void assertNothingSetAside(String id) {
+        assertThat(nodes.data(id).getParent()).isDirectoryNotContaining("glob:**.kept-*");
     }
 
     private void judge(long begin, long end) throws Exception {
