@@ -109,7 +109,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
         }
         map.sharding().shards().forEach((group, shard) -> {
             if (supervisors.containsKey(group) && isChangingHere(group, shard)) {
-                map.leader(group).map(ShardSupervisor.Led::new).ifPresent(supervisors.get(group)::tell);
+                map.leader(group).map(ShardSupervisor.LeaderHeard::new).ifPresent(supervisors.get(group)::tell);
             }
         });
         return this;

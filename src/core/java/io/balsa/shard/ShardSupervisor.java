@@ -40,11 +40,9 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private final TimerScheduler<Command> timers;
     private final GroupServers servers;
     private final String group;
-
     private final ActorRef<Report> host;
     private final Logger log;
     private Assignment newest;
-
     private Optional<ActorRef<RaftMessage>> server = Optional.empty();
     private Fate fate = Fate.STAY;
     private int roundsKept;
@@ -55,7 +53,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     record Assign(Assignment shard) implements Command {}
 
     /** The layout has a newer order or other nodes for the shard, and its leader says this. */
-    record Led(ShardReport leader) implements Command {}
+    record LeaderHeard(ShardReport leader) implements Command {}
 
     private enum Retry implements Command {
         START,
@@ -86,7 +84,6 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         this.servers = servers;
         this.group = shard.group();
         this.newest = shard;
-
         this.host = host;
         this.log = ActorLog.unlessOff(context.getLog(), context);
     }
@@ -104,7 +101,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                 .onMessageEquals(Retry.START, this::start)
                 .onMessageEquals(Retry.SAVE, this::save)
                 .onMessage(Assign.class, this::onAssign)
-                .onMessage(Led.class, led -> local().map(own -> onLed(led.leader(), own))
+                .onMessage(LeaderHeard.class, heard -> local().map(own -> onLeaderHeard(heard.leader(), own))
                         .orElse(this))
                 .onSignal(Terminated.class, ended -> fate != Fate.STAY, ended -> removeFolder())
                 .onSignal(ChildFailed.class, failed -> onFailed(failed.getCause()))
@@ -118,7 +115,6 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private Behavior<Command> start() {
         try {
             ShardFolder.Claim claim = servers.setUp(newest);
-
             LocalShard local = new LocalShard(servers.shards(), claim.assignment());
             server =
                     Optional.of(getContext().spawn(servers.shard(claim, local), "server", servers.dispatcherOf(group)));
@@ -135,7 +131,6 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
 
     private Behavior<Command> onAssign(Assign assign) {
         newest = assign.shard();
-
         return save();
     }
 
@@ -162,7 +157,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
      * Only a voter takes a newer order. Any other folder goes, also if the shard is to come back: as a learner it
      * would be overwritten, whatever it has.
      */
-    private Behavior<Command> onLed(ShardReport leader, LocalShard own) {
+    private Behavior<Command> onLeaderHeard(ShardReport leader, LocalShard own) {
         NodeId self = servers.node().settings().nodeId();
         if (leader.hasLeft(self, own.order())) {
             return leave(leader, own);
