@@ -1,20 +1,28 @@
 package io.balsa.role;
 
+import static io.balsa.role.ServerHarness.N1;
 import static io.balsa.role.ServerHarness.N2;
 import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.model.Configuration;
+import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
+import io.balsa.model.Payload;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
+import io.balsa.protocol.TimeoutNow;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +33,6 @@ import org.junit.jupiter.api.Test;
  * on which it saw the peer's certificate.
  */
 final class PeerPassTest {
-    private static final String ADDRESS = "pekko://raft@127.0.0.1:7999/user/raft";
 
     /** The pass that n2 has given to n1. */
     private static final long OFFER = 4711;
@@ -173,8 +180,49 @@ final class PeerPassTest {
                 .doesNotContain(pass);
     }
 
-    private void meet(NodeId peer) {
-        server.tell(hello(showing(peer, server.passOf(peer)), OFFER));
+    @Test
+    void aLeaderThatHasRemovedItselfIsAnsweredAndCanHandOver() {
+        server.pass(ServerHarness.SHORTEST_TIMEOUT);
+        Sender leader = meet(N2);
+        appendMembers(leader, EntryId.NONE, N1, N3);
+        server.tell(hello(leader, OFFER));
+        server.received(N2);
+
+        server.tell(new AppendEntries.Request(leader, 1, new EntryId(1, 1), new byte[0], 1, 2));
+        assertThat(server.received(N2)).singleElement().isInstanceOf(AppendEntries.Response.class);
+        server.tell(new TimeoutNow(leader, 1));
+        assertThat(server.role()).isEqualTo(Candidate.NAME);
+    }
+
+    @Test
+    void aRemovedMemberCannotSpeakForANewOneOfItsName() {
+        server.pass(ServerHarness.SHORTEST_TIMEOUT);
+        Sender leader = meet(N2);
+        Sender removed = meet(N3);
+        appendMembers(leader, EntryId.NONE, N1, N2);
+        server.tell(hello(removed, OFFER));
+        appendMembers(leader, new EntryId(1, 1), N1, N2, N3);
+
+        server.tell(new RequestVote.Request(removed, 5, new EntryId(9, 1), true));
+        assertThat(server.term()).isEqualTo(1);
+        server.tell(new RequestVote.Request(meet(N3), 5, new EntryId(9, 1), true));
+        assertThat(server.term()).as("with the new pass").isEqualTo(5);
+    }
+
+    private void appendMembers(Sender leader, EntryId previous, NodeId... members) {
+        Configuration configuration = Configuration.of(
+                Stream.of(members).collect(Collectors.toMap(id -> id, ServerHarness::addressInSettings)));
+        LogEntry entry = new LogEntry(new EntryId(previous.index() + 1, 1), 0, new Payload.Reconfigure(configuration));
+        server.tell(new AppendEntries.Request(
+                leader, 1, previous, Entries.of(List.of(entry)).toByteArray(), 0, 1));
+        server.awaitDurable();
+        assertThat(server.status().last()).isEqualTo(entry.id());
+    }
+
+    private Sender meet(NodeId peer) {
+        Sender sender = showing(peer, server.passOf(peer));
+        server.tell(hello(sender, OFFER));
+        return sender;
     }
 
     private static Hello hello(Sender sender, long offer) {
@@ -182,7 +230,7 @@ final class PeerPassTest {
                 sender,
                 0,
                 false,
-                ADDRESS,
+                ServerHarness.addressInSettings(sender.from()),
                 1,
                 offer,
                 Optional.empty(),

@@ -89,6 +89,7 @@ final class ServerHarness implements AutoCloseable {
     private final Map<NodeId, Hello.Replica> replicas = new TreeMap<>();
     private final Map<RaftMessage, Boolean> inBulk = Collections.synchronizedMap(new IdentityHashMap<>());
     private final Map<RaftMessage, String> addresses = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<NodeId, Long> passes = new ConcurrentSkipListMap<>();
     private final boolean demandsPasses;
     private final boolean hasKeyValues;
     private volatile boolean proven;
@@ -232,9 +233,9 @@ final class ServerHarness implements AutoCloseable {
         server.tell(message);
     }
 
-    /** The pass that the server has given to the peer. */
+    /** The pass of the newest link to the peer. As with TLS, each link has its own. */
     long passOf(NodeId peer) {
-        return 1L << 40 | peer.hashCode();
+        return passes.get(peer);
     }
 
     /** From now on the links no longer prove which peer is at the other end. */
@@ -413,6 +414,7 @@ final class ServerHarness implements AutoCloseable {
 
     private Link link(NodeId peer, String address, ActorContext<RaftMessage> context) {
         peers.computeIfAbsent(peer, unknown -> KIT.createTestProbe());
+        long pass = passes.merge(peer, 1L << 40 | peer.hashCode(), Long::sum);
         return new Link() {
             @Override
             public void tell(RaftMessage message) {
@@ -433,7 +435,7 @@ final class ServerHarness implements AutoCloseable {
 
             @Override
             public long pass() {
-                return demandsPasses ? passOf(peer) : 0;
+                return demandsPasses ? pass : 0;
             }
 
             @Override

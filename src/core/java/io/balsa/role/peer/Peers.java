@@ -88,6 +88,7 @@ public final class Peers {
         if (newMembers == members) {
             return; // the common case, and this runs after every append
         }
+        keepLinksOfRemoved(newMembers.keySet());
         memberAddresses.apply(configuration);
         List<NodeId> others = newMembers.keySet().stream()
                 .filter(member -> !member.equals(self))
@@ -105,6 +106,17 @@ public final class Peers {
         others.forEach(this::search);
         members = newMembers;
         unknownAddresses.keySet().removeAll(members.keySet());
+    }
+
+    /**
+     * Remembers where the members that leave are reached, so that their next greeting does not replace the link. A
+     * new link has a new pass, and a removed leader could neither be answered nor hand over until it had learned
+     * that pass.
+     */
+    private void keepLinksOfRemoved(Set<NodeId> remaining) {
+        members.keySet().stream()
+                .filter(member -> !member.equals(self) && !remaining.contains(member))
+                .forEach(member -> unknownAddresses.put(member, memberAddresses.of(member)));
     }
 
     /**
