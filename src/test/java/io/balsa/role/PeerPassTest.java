@@ -15,11 +15,13 @@ import io.balsa.model.Payload;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.TimeoutNow;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -192,6 +194,21 @@ final class PeerPassTest {
         assertThat(server.received(N2)).singleElement().isInstanceOf(AppendEntries.Response.class);
         server.tell(new TimeoutNow(leader, 1));
         assertThat(server.role()).isEqualTo(Candidate.NAME);
+    }
+
+    /** The new replica of a small shard may be asked to lead before the next greetings. */
+    @Test
+    void aServerThatJoinsStaysInTouchWithThePeersThatItHasMet() {
+        server.close();
+        server = ServerHarness.with(Map.of(ServerHarness.DEMANDS_PASSES, "on", "raft.join", "on"));
+        Sender leader = meet(N2);
+        Sender other = meet(N3);
+
+        appendMembers(leader, EntryId.NONE, N1, N2, N3);
+        server.tell(new PreVote.Request(other, 2, new EntryId(1, 1)));
+
+        assertThat(server.received(N2)).hasAtLeastOneElementOfType(AppendEntries.Response.class);
+        assertThat(server.received(N3)).singleElement().isInstanceOf(PreVote.Response.class);
     }
 
     @Test

@@ -73,8 +73,8 @@ final class ServerHarness implements AutoCloseable {
 
     private static final ManualTime TIME = ManualTime.get(KIT.system());
 
-    /** Marks settings that only this class reads. */
-    private static final String DEMANDS_PASSES = "passes";
+    /** Marks a server whose peers must show their passes. */
+    static final String DEMANDS_PASSES = "passes";
 
     /** Marks a server that runs the key-value machine. */
     static final String KEY_VALUES = "key-values";

@@ -36,7 +36,7 @@ public final class PeerLink {
      * The pass, a secret number that this server has given to the peer, and that the peer must show in its messages. It
      * stays the same when the peer moves.
      */
-    private final long pass;
+    private long pass;
 
     private final Clock clock;
     private final Function<LongPredicate, HistoryTag> tags;
@@ -80,6 +80,14 @@ public final class PeerLink {
     /** Sends everything to another address from now on. */
     void moveTo(Link moved) {
         link = moved;
+    }
+
+    /**
+     * Goes on with the passes that were exchanged over an earlier link to the same peer at the same address.
+     */
+    void keepPassesOf(PeerLink earlier) {
+        pass = earlier.pass;
+        self = self.withPass(earlier.self.pass());
     }
 
     /** Sets the links to other addresses of the peer. They carry only greetings, and only while it is silent. */

@@ -102,7 +102,7 @@ public final class Peers {
             }
         }
         expect.accept(memberAddresses.exclusive());
-        relinked.forEach(member -> replace(open.apply(member, memberAddresses.of(member))));
+        relinked.forEach(this::relink);
         others.forEach(this::search);
         members = newMembers;
         unknownAddresses.keySet().removeAll(members.keySet());
@@ -133,6 +133,20 @@ public final class Peers {
                 .filter(address -> MemberAddresses.isSame(address, configured)
                         ? isMember(member)
                         : memberAddresses.mayFollow(member));
+    }
+
+    /**
+     * A new member gets a new pass, which an earlier member of its name does not know. But a server that is itself
+     * joining keeps the passes that it has just exchanged, because it may be asked to lead before the next
+     * greetings.
+     */
+    private void relink(NodeId member) {
+        String address = memberAddresses.of(member);
+        PeerLink opened = open.apply(member, address);
+        if (!isMember(self) && address.equals(unknownAddresses.get(member))) {
+            opened.keepPassesOf(link(member));
+        }
+        replace(opened);
     }
 
     private void search(NodeId member) {
