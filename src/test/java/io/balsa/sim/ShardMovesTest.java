@@ -53,6 +53,27 @@ final class ShardMovesTest {
     private final ShardedNode node = replicas.get(0);
 
     @Test
+    void aLeaderThatIsToLeaveHandsOverOnlyToNodesThatStay() {
+        cluster.load(LONG_ENOUGH.multipliedBy(2));
+        Set<NodeId> asked = new TreeSet<>();
+        cluster.nodes()
+                .forEach(one -> one.drop(message -> {
+                    if (message instanceof TimeoutNow handOver
+                            && handOver.sender().group().equals(FIRST)) {
+                        asked.add(one.id());
+                    }
+                    return false;
+                }));
+
+        operator.drain(replicas.toArray(ShardedNode[]::new));
+        operator.awaitRest();
+
+        assertThat(asked)
+                .isNotEmpty()
+                .isSubsetOf(node.layouts().get(0).replicas().get(0));
+    }
+
+    @Test
     void shardsLeaveHalfOfTheNodesAndComeBackWithoutAPause() {
         operator.drain(replicas.toArray(ShardedNode[]::new));
         for (int round = 0; round < 80; round++) {

@@ -204,6 +204,37 @@ final class ShardsIT {
         assertThat(hanging.toCompletableFuture()).isNotDone();
     }
 
+    @Test
+    void aCallbackThatBlocksDelaysNoOtherShardAndAnInterruptedCloseEndsAll() {
+        Connection remote = Connection.open(config(0));
+        try {
+            List<? extends BalsaClient> shards = open(remote).all();
+            CompletableFuture<Void> entered = new CompletableFuture<>();
+            CompletableFuture<Void> released = new CompletableFuture<>();
+            CompletionStage<Void> callback = shards.get(0)
+                    .machine("hanging")
+                    .submit(new byte[1])
+                    .thenRun(() -> {
+                        entered.complete(null);
+                        Waiting.join(released);
+                    });
+            unblocked.complete(null);
+            Waiting.join(entered);
+
+            assertThat(put(shards.get(1), "other", new byte[1])).isPositive();
+            Thread.currentThread().interrupt();
+            remote.close();
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(callback.toCompletableFuture()).isNotDone();
+            released.complete(null);
+            assertThat(shards).allSatisfy(shard -> assertThatThrownBy(() -> get(shard, "other"))
+                    .hasCauseInstanceOf(UnavailableException.class));
+        } finally {
+            remote.close();
+        }
+    }
+
     /** Waits in each command until the test has ended. */
     private final class Hanging implements StateMachine {
         @Override
