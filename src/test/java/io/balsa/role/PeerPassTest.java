@@ -208,7 +208,11 @@ final class PeerPassTest {
         server.tell(new PreVote.Request(other, 2, new EntryId(1, 1)));
 
         assertThat(server.received(N2)).hasAtLeastOneElementOfType(AppendEntries.Response.class);
-        assertThat(server.received(N3)).singleElement().isInstanceOf(PreVote.Response.class);
+        assertThat(server.received(N3))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        PreVote.Response.class,
+                        answer -> assertThat(answer.sender().pass()).isEqualTo(OFFER));
     }
 
     @Test

@@ -136,9 +136,8 @@ public final class Peers {
     }
 
     /**
-     * A new member gets a new pass, which an earlier member of its name does not know. But a server that is itself
-     * joining keeps the passes that it has just exchanged, because it may be asked to lead before the next
-     * greetings.
+     * The new link has a new pass, which an earlier member of that name does not know. But while this server is no
+     * member itself, it keeps the passes: it is joining, and may be asked to lead before the next greetings.
      */
     private void relink(NodeId member) {
         String address = memberAddresses.of(member);

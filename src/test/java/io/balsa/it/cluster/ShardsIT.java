@@ -205,12 +205,12 @@ final class ShardsIT {
     }
 
     @Test
-    void aCallbackThatBlocksDelaysNoOtherShardAndAnInterruptedCloseEndsAll() {
+    void aCallbackThatBlocksStopsNoOtherShardAndAnInterruptedCloseEndsAll() {
+        CompletableFuture<Void> released = new CompletableFuture<>();
         Connection remote = Connection.open(config(0));
         try {
             List<? extends BalsaClient> shards = open(remote).all();
             CompletableFuture<Void> entered = new CompletableFuture<>();
-            CompletableFuture<Void> released = new CompletableFuture<>();
             CompletionStage<Void> callback = shards.get(0)
                     .machine("hanging")
                     .submit(new byte[1])
@@ -227,10 +227,11 @@ final class ShardsIT {
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(callback.toCompletableFuture()).isNotDone();
-            released.complete(null);
+
             assertThat(shards).allSatisfy(shard -> assertThatThrownBy(() -> get(shard, "other"))
                     .hasCauseInstanceOf(UnavailableException.class));
         } finally {
+            released.complete(null);
             remote.close();
         }
     }
