@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
  * on which it saw the peer's certificate.
  */
 final class PeerPassTest {
-
     /** The pass that n2 has given to n1. */
     private static final long OFFER = 4711;
 

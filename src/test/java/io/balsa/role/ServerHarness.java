@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -318,18 +319,19 @@ final class ServerHarness implements AutoCloseable {
 
     /** Waits until the server's disk has synced everything in memory. */
     void awaitDurable() {
-        AdminReply.Status now = status();
-        while (!now.durable().equals(now.last())) {
-            now = status();
-        }
+        awaitStatus("the log is not synced", now -> now.durable().equals(now.last()));
     }
 
     /** Waits until the state machine has applied the entry at this index, and the server knows its next expiry. */
     void awaitApplied(long index) {
+        awaitStatus(index + " is not applied", now -> now.applied() >= index);
+    }
+
+    private void awaitStatus(String failure, Predicate<AdminReply.Status> condition) {
         long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (status().applied() < index) {
+        while (!condition.test(status())) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError(index + " is not applied: " + status());
+                throw new AssertionError(failure + ": " + status());
             }
         }
     }
