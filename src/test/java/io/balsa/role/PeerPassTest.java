@@ -42,7 +42,7 @@ final class PeerPassTest {
 
     @BeforeEach
     void start() {
-        server = ServerHarness.withPasses();
+        server = ServerHarness.with(Map.of(ServerHarness.DEMANDS_PASSES, "on"));
     }
 
     @AfterEach

@@ -107,11 +107,6 @@ final class ServerHarness implements AutoCloseable {
         return new ServerHarness(3, settings);
     }
 
-    /** One of three members. Its peers have shown their certificates and must show their passes. */
-    static ServerHarness withPasses() {
-        return new ServerHarness(3, Map.of(DEMANDS_PASSES, "on"));
-    }
-
     ServerHarness(int size, Map<String, String> shown, NodeId... silentOnes) {
         Map<String, String> own = new TreeMap<>(shown);
         demandsPasses = own.remove(DEMANDS_PASSES) != null;
