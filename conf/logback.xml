@@ -1,18 +1,9 @@
 <!--
-  The log of a node: one line per event on standard error. Standard output is for the answers of the command line. Every
+  The log of a node: one line per event on standard error, followed by the stack trace of its exception, if any. Every
   line, including Pekko's, has the group and the id of the node, which the node's launcher puts into balsa.node.
 -->
 <configuration>
   <appender name="LINES" class="ch.qos.logback.core.ConsoleAppender">
-    <target>System.err</target>
-    <encoder>
-      <charset>UTF-8</charset>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %property{balsa.node} %logger{0}: %msg%n%nopex</pattern>
-    </encoder>
-  </appender>
-
-  <!-- With the stack trace, for bugs. -->
-  <appender name="TRACES" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
       <charset>UTF-8</charset>
@@ -22,14 +13,14 @@
 
   <!--
     For lines that other programs can cause without limit, at the port for nodes or that for HTTP: one of each kind per
-    minute.
+    minute. An exception is named on the same line, without its stack trace.
   -->
   <appender name="LIMITED" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <filter class="io.balsa.launcher.OneInAMinute"/>
     <encoder>
       <charset>UTF-8</charset>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %property{balsa.node} %logger{0}: %msg%n%nopex</pattern>
+      <pattern>%d{HH:mm:ss.SSS} %-5level %property{balsa.node} %logger{0}: %msg%replace(%ex{0}){'(?:Caused by:)?\s*(.+)\R',': $1'}%n%nopex</pattern>
     </encoder>
   </appender>
   <appender name="RATE_LIMITED" class="ch.qos.logback.core.ConsoleAppender">
@@ -41,13 +32,8 @@
     </encoder>
   </appender>
 
-  <logger name="io.balsa" level="INFO" additivity="false">
-    <appender-ref ref="LINES"/>
-  </logger>
-  <!-- A failure in this package ends the process, so it is logged once with its stack trace. -->
-  <logger name="io.balsa.launcher" level="INFO" additivity="false">
-    <appender-ref ref="TRACES"/>
-  </logger>
+  <logger name="io.balsa" level="INFO"/>
+  <!-- Pekko's line about a failure that ends the process. The node logs that itself, with the next step. -->
   <logger name="io.balsa.supervision" level="OFF"/>
   <!-- The warm-up of a node after its start, which concerns no operator. -->
   <logger name="io.balsa.rehearsal" level="OFF"/>
@@ -80,6 +66,6 @@
   <logger name="org.apache.pekko.remote.RemoteActorRefProvider" level="ERROR"/>
 
   <root level="WARN">
-    <appender-ref ref="TRACES"/>
+    <appender-ref ref="LINES"/>
   </root>
 </configuration>

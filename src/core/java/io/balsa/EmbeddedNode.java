@@ -24,10 +24,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -168,11 +168,11 @@ final class EmbeddedNode implements Guardian.Owner {
     }
 
     @Override
-    public void failed(ChildFailed failure) {
-        LOG.error("{} has failed and is stopped for good", failure.getRef().path(), failure.getCause());
-        requestQueue.setClosedReason("the node has failed and is stopped for good (" + failure.getCause()
+    public void failed(ActorPath actor, Throwable cause) {
+        LOG.error("{} has failed and is stopped for good", actor, cause);
+        requestQueue.setClosedReason("the node has failed and is stopped for good (" + cause
                 + "): end this process, fix the cause, and start the node in a new one");
-        failed.complete(failure.getCause());
-        recovered.completeExceptionally(failure.getCause());
+        failed.complete(cause);
+        recovered.completeExceptionally(cause);
     }
 }

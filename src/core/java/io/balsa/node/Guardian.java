@@ -20,11 +20,15 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -83,8 +87,8 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
         /** The server has recovered from its disk, and has answered for the first time. */
         void recovered(AdminReply status);
 
-        /** An actor has failed, so the node ends. */
-        void failed(ChildFailed failure);
+        /** The guardian or one of its children has failed, so the node ends. */
+        void failed(ActorPath actor, Throwable cause);
 
         /** An actor has stopped without a failure and without a {@link Stop}, so the node ends. */
         default void stoppedUnasked() {}
@@ -107,13 +111,27 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
     }
 
     public static Behavior<Command> create(Setup setup, Owner owner) {
-        return Behaviors.setup(context -> new Guardian(context, setup, owner));
+        return Behaviors.setup(context -> reporting(context, owner, () -> new Guardian(context, setup, owner)));
+    }
+
+    /** Runs a step of the start. No actor watches the guardian, so it must report its own failure. */
+    private static Behavior<Command> reporting(
+            ActorContext<Command> context, Owner owner, Callable<Behavior<Command>> step) {
+        try {
+            return step.call();
+        } catch (Exception | LinkageError failure) {
+            owner.failed(context.getSelf().path(), failure);
+            return Behaviors.stopped();
+        }
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Recovered.class, recovered -> stop.isEmpty(), this::onRecovered)
+                .onMessage(
+                        Recovered.class,
+                        recovered -> stop.isEmpty(),
+                        recovered -> reporting(getContext(), owner, () -> onRecovered(recovered)))
                 .onMessage(Resign.class, this::onResign)
                 .onMessage(Stop.class, request -> stop.isEmpty(), this::onStop)
                 .onSignal(Terminated.class, this::onTerminated)
@@ -123,19 +141,26 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
     private Behavior<Command> onRecovered(Recovered recovered) {
         UnwrittenAudit.replay(setup.config().settings().dataDir());
         owner.recovered(recovered.reply());
-        getContext()
-                .spawn(AdmissionCheck.create(setup.config().settings(), server, setup.view()::setRefusal), "admission");
-        getContext()
-                .spawn(
-                        ProcessorCheck.create(
-                                setup.config().settings().nodeId(),
-                                setup.view().measures(),
-                                System::nanoTime,
-                                new SplittableRandom()),
-                        "processor");
+        spawnCheck(
+                AdmissionCheck.create(setup.config().settings(), server, setup.view()::setRefusal),
+                "admission",
+                Props.empty());
+        spawnCheck(
+                ProcessorCheck.create(
+                        setup.config().settings().nodeId(),
+                        setup.view().measures(),
+                        System::nanoTime,
+                        new SplittableRandom()),
+                "processor",
+                Props.empty());
         checkCredentials();
         JvmWarmup.schedule(setup.config(), getContext().getSystem(), server);
         return this;
+    }
+
+    /** The node can serve without a check, so one that fails only logs its exception, and stops. */
+    private <T> void spawnCheck(Behavior<T> check, String name, Props props) {
+        getContext().spawn(Behaviors.supervise(check).onFailure(SupervisorStrategy.stop()), name, props);
     }
 
     private void checkCredentials() {
@@ -148,7 +173,7 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
                     setup.view().measures(),
                     setup.view()::setCredentialAlarms,
                     InstantSource.system());
-            getContext().spawn(check.behavior(), "credentials", DispatcherSelector.blocking());
+            spawnCheck(check.behavior(), "credentials", DispatcherSelector.blocking());
         }
     }
 
@@ -168,7 +193,7 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
     /** After a {@link Stop}, its sender ends the actor system. */
     private Behavior<Command> onTerminated(Terminated ended) {
         if (ended instanceof ChildFailed failure) {
-            owner.failed(failure);
+            owner.failed(failure.getRef().path(), failure.getCause());
         } else if (stop.isEmpty()) {
             owner.stoppedUnasked();
         }

@@ -47,7 +47,8 @@ public final class QueuedLogger {
         FormattingTuple line = cause == null
                 ? MessageFormatter.arrayFormat(format, arguments)
                 : MessageFormatter.arrayFormat(format, arguments, cause);
-        Throwable thrown = line.getThrowable();
+        // The formatter drops the cause of a line that has no arguments.
+        Throwable thrown = cause == null ? line.getThrowable() : cause;
         Map<String, String> context = MDC.getCopyOfContextMap();
         LogQueue.shared()
                 .add(LogLine.of(

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
 import org.apache.pekko.actor.typed.Signal;
@@ -67,11 +68,16 @@ final class FailureReport {
      * thrown while an actor starts before it informs the actor's parent.
      */
     private boolean isReported(Throwable failure) {
-        Throwable first = failure;
-        while (first.getCause() != null) {
-            first = first.getCause();
-        }
+        Throwable first = rootOf(failure);
         return reported.getAndSet(first) == first;
+    }
+
+    static Throwable rootOf(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root;
     }
 
     /**
@@ -83,7 +89,9 @@ final class FailureReport {
         while (reason.getCause() != null && NodeExitCode.after(reason.getCause()) == exitCode) {
             reason = reason.getCause();
         }
-        return reason.getMessage();
+        // Pekko says only what it could not create, while Balsa's own messages include their cause.
+        boolean hidesCause = reason instanceof ConfigurationException && reason.getCause() != null;
+        return reason.getMessage() + (hidesCause ? ": " + rootOf(reason) : "");
     }
 
     private final class Interceptor extends BehaviorInterceptor<RaftMessage, RaftMessage> {

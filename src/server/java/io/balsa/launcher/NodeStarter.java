@@ -137,10 +137,7 @@ final class NodeStarter {
     }
 
     private static String rootMessage(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = FailureReport.rootOf(failure);
         return Optional.ofNullable(cause.getMessage()).orElseGet(cause::toString);
     }
 }

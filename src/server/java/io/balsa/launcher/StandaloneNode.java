@@ -5,8 +5,8 @@ import io.balsa.node.Guardian;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.threads.QueuedLogger;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
 
@@ -52,8 +52,8 @@ final class StandaloneNode implements Guardian.Owner {
     }
 
     @Override
-    public void failed(ChildFailed failure) {
-        failures.report(failure.getCause());
+    public void failed(ActorPath actor, Throwable cause) {
+        failures.report(cause);
     }
 
     @Override

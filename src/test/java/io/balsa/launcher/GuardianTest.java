@@ -7,12 +7,14 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.machine.replica.PoisonCommandExamples;
 import io.balsa.node.Guardian;
+import io.balsa.node.HttpProvider;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.NodeView;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.LogCapturingExtension;
@@ -66,6 +68,24 @@ final class GuardianTest {
     }
 
     @Test
+    void theGuardianReportsItsOwnFailureWithTheCauseThatPekkoHasWrapped() {
+        HttpProvider.Prepared http = new HttpProvider.Prepared(
+                context -> {
+                    throw new ConfigurationException("no dispatcher", new ClassNotFoundException("no.Such"));
+                },
+                server -> Behaviors.empty());
+        Guardian.Setup setup = new Guardian.Setup(CONFIG, serving(), new NodeView(), Optional.of(http));
+
+        LoggingTestKit.error("has stopped: no dispatcher: java.lang.ClassNotFoundException: no.Such")
+                .expect(KIT.system(), () -> {
+                    outside.expectTerminated(guard(setup));
+                    return null;
+                });
+
+        assertThat(exitReason.await()).isEqualTo(NodeExitCode.BAD_CONFIG);
+    }
+
+    @Test
     void aNodeThatStopsUnaskedIsAFailure() {
         ActorRef<Guardian.Command> guardian = guard(Behaviors.stopped());
 
@@ -90,7 +110,10 @@ final class GuardianTest {
     }
 
     private ActorRef<Guardian.Command> guard(Behavior<RaftMessage> node) {
-        Guardian.Setup setup = new Guardian.Setup(CONFIG, node, new NodeView(), Optional.empty());
+        return guard(new Guardian.Setup(CONFIG, node, new NodeView(), Optional.empty()));
+    }
+
+    private ActorRef<Guardian.Command> guard(Guardian.Setup setup) {
         return KIT.spawn(Guardian.create(setup, new StandaloneNode(CONFIG.settings(), exitReason)));
     }
 

@@ -117,9 +117,12 @@ final class FailedStartIT {
         assertNothingIsLeft();
     }
 
-    @Test
-    void aSettingThatPekkoRefuses() throws Exception {
-        assertThatThrownBy(() -> start(Map.of("pekko.actor.default-dispatcher.type", "no.such.Type")));
+    /** These fail the actor system, the guardian, and the raft actor. */
+    @ParameterizedTest
+    @ValueSource(strings = {"pekko.actor.default-dispatcher", "raft.node-dispatcher", "raft.journal-dispatcher"})
+    void aSettingThatPekkoRefusesIsNamed(String dispatcher) throws Exception {
+        assertThatThrownBy(() -> start(Map.of(dispatcher + ".type", "no.such.Type")))
+                .hasStackTraceContaining("no.such.Type");
         assertNothingIsLeft();
     }
 
