@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.balsa.typed.json.Mappers;
+import io.balsa.typed.json.SurrogateEscapes;
 import io.balsa.typed.json.TypeCheck;
 import io.balsa.typed.json.TypeTrial;
 import io.balsa.typed.json.Verdict;
@@ -49,8 +50,8 @@ final class JacksonCodecs implements Codecs {
         @Override
         public T read(InputStream in) throws IOException {
             return use == Use.STATE && !(in instanceof ByteArrayInputStream)
-                    ? reader.readValue(new InputStreamReader(in, UTF_8))
-                    : reader.readValue(new String(in.readAllBytes(), UTF_8));
+                    ? reader.readValue(SurrogateEscapes.decode(new InputStreamReader(in, UTF_8)))
+                    : reader.readValue(SurrogateEscapes.decode(new String(in.readAllBytes(), UTF_8)));
         }
     }
 

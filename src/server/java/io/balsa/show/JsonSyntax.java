@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.balsa.InternalApi;
+import io.balsa.typed.json.SurrogateEscapes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -69,7 +70,12 @@ public final class JsonSyntax {
         JsonSyntax syntax = new JsonSyntax(letters.flip().toString(), mostDepth);
         return isInvalid
                 ? syntax.at(syntax.text.length(), "this byte is not UTF-8; save the text as UTF-8")
-                : syntax.flaw();
+                : syntax.flaw().filter(flaw -> syntax.isFlawedForCodecs());
+    }
+
+    /** Codecs accept more keys than Jackson does. The place of a flaw must still come from the original text. */
+    private boolean isFlawedForCodecs() {
+        return new JsonSyntax(SurrogateEscapes.decode(text), mostDepth).flaw().isPresent();
     }
 
     /** Returns the bytes without the byte order mark of UTF-8, which programs of Windows write first. */

@@ -54,7 +54,7 @@ final class JsonKeys extends Serializers.Base implements KeyDeserializers {
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String name, DeserializationContext context) throws IOException {
-                Object key = mapper.readerFor(type).with(context.getConfig()).readValue(name);
+                Object key = mapper.readerFor(type).with(context.getConfig()).readValue(SurrogateEscapes.decode(name));
                 return key != null ? key : context.handleWeirdKey(type.getRawClass(), name, "a key cannot be null");
             }
         };

@@ -220,7 +220,7 @@ public final class TypeTrial {
         }
         String next = "; let its constructor take what its accessors give, and keep that as it is";
         try {
-            return ValueComparison.change(value, reader.forType(type).readValue(json))
+            return ValueComparison.change(value, reader.forType(type).readValue(SurrogateEscapes.decode(json)))
                     .map(change -> "changes when it is written as " + json + " and read: " + change + next);
         } catch (JsonProcessingException | RuntimeException e) {
             return Optional.of("is written as " + json + ", and cannot be read from that: " + firstLine(e) + next);
