@@ -54,14 +54,17 @@
     <pekko-testkit.version>1.7.0</pekko-testkit.version>
     <!-- The newest Pekko whose artifacts for Scala 3 all resolve everywhere. -->
     <pekko-scala3.version>1.1.3</pekko-scala3.version>
-    <pekko-http.version>1.3.0</pekko-http.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.9</config.version>
-    <logback.version>1.5.20</logback.version>
+    <!-- For the distribution and the tests. A program that embeds a node gets the Jackson of its Pekko. -->
+    <jackson.version>2.23.1</jackson.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.6</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <asm.version>9.10.1</asm.version>
     <shedlock.version>7.10.1</shedlock.version>
@@ -130,15 +133,21 @@
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-http-bom_${scala.binary.version}</artifactId>
+        <artifactId>pekko-http-core_${scala.binary.version}</artifactId>
         <version>${pekko-http.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- Pekko and Logback ask for different versions. -->
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-bom</artifactId>
+        <version>${slf4j.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -22,10 +22,23 @@
     <api.internal>io.balsa.shaded;io.balsa.client.link;io.balsa.machine.codec;io.balsa.threads;io.balsa.tls</api.internal>
     <!-- The same sources are checked as part of balsa-core. -->
     <linter>-Xdiags:compact</linter>
-    <jackson.version>2.21.6</jackson.version>
+    <!-- Pekko's minor version: a program may have both, and Jackson's module for Scala refuses any other. -->
+    <jackson.version>2.21.9</jackson.version>
     <!-- The oldest Jackson that a program may bring. -->
     <jackson-modules.version>2.17.2</jackson-modules.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <!-- A program gets five jars: this one, Typesafe Config, and three of Jackson. ClientModuleTest guards the border. -->
   <dependencies>
@@ -36,7 +49,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <!-- These two are copied into the jar, in a package of its own. -->
     <dependency>
@@ -67,7 +79,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-      <version>2.0.17</version>
       <optional>true</optional>
     </dependency>
     <dependency>
