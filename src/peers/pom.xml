@@ -132,7 +132,7 @@
   </build>
 
   <profiles>
-    <!-- Dongting is on no registry. performance.md says how to build it. -->
+    <!-- Dongting is on no registry. -->
     <profile>
       <id>dongting</id>
       <activation>
@@ -149,7 +149,7 @@
           <artifactId>dongting-server</artifactId>
           <version>0.8-SNAPSHOT</version>
           <exclusions>
-            <!-- Its build never installs this one. -->
+            <!-- The driver does not need it. -->
             <exclusion>
               <groupId>com.github.dtprj.dongting</groupId>
               <artifactId>dongting-client-ex</artifactId>
