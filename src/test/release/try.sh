@@ -5,7 +5,7 @@
 #   again    releases a clone of the commit with another time zone, locale and umask: the bytes must be equal
 #   bundle   writes the bundle for Maven Central from a clone without placeholders, and checks its files
 #   archive  unpacks the distribution, and runs a node, the client and the program of the README
-#   clone    does the same in a clone from a Git URL, and installs that for a client and the tutorial's project
+#   clone    does the same in a clone from a Git URL, and installs that for a client, the tutorial and actors.md
 #   maven    builds a fresh project of each kind against the release, in Java, Kotlin and Scala, and runs it
 #   gradle   does the same with Gradle, in Java and Kotlin
 #

@@ -21,6 +21,7 @@ step_clone() {
     mvn -B -q -f "$work/installed/pom.xml" compile dependency:copy-dependencies
     run_client installed
     follow_tutorial "$clone/src/site/markdown/tutorial.md"
+    follow_actors "$clone/src/site/markdown"
 }
 
 # follow_tutorial PAGE: builds and tests the project of the tutorial with the files and commands of that page.
@@ -39,6 +40,32 @@ follow_tutorial() (
         fail "the test of the tutorial does not print what the page shows: $(tail -n 30 output)"
     sh -c "$(block "$1" sh 3) -B -q"
     ls target/dependency/balsa-core-*.jar >/dev/null
+)
+
+# follow_actors MANUAL: runs the test of actors.md in the POM that the page describes. The page shows no imports for it.
+follow_actors() (
+    rm -rf "$work/actors"
+    mkdir -p "$work"/actors/src/{main,test}/java/com/shop
+    cd "$work/actors"
+    local page=$1/actors.md tutorial=$1/tutorial.md
+    {
+        block "$tutorial" xml 1 | sed '/<dependencies>/,$d'
+        block "$page" xml 1
+        block "$tutorial" xml 1 | sed -n '/<dependencies>/,$p' | sed '/<\/dependencies>/,$d'
+        block "$tutorial" xml 2
+        block "$page" xml 2
+        block "$tutorial" xml 1 | sed -n '/<\/dependencies>/,$p'
+    } >pom.xml
+    block "$tutorial" java 5 >src/main/java/com/shop/WorkQueue.java
+    block "$page" java 1 >src/main/java/com/shop/Drinks.java
+    block "$page" java 3 >src/main/java/com/shop/DeadJobReporter.java
+    {
+        grep -E '^(package|import) ' "$home/src/test/java/io/balsa/example/ActorsExampleTest.java" |
+            sed 's/io\.balsa\.example/com.shop/'
+        echo "class ActorsTest { $(block "$page" java 2; block "$page" java 4) }"
+    } >src/test/java/com/shop/ActorsTest.java
+    mvn -B test >output 2>&1 && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' output ||
+        fail "the test of actors.md does not pass: $(tail -n 30 output)"
 )
 
 # follow_readme FOLDER: uses the running node with the client of that folder, and with the program of its README.
