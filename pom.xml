@@ -42,7 +42,7 @@
     <!-- For the profile api. A module with public classes turns it on, and may name what is internal without the mark. -->
     <api.skip>true</api.skip>
     <api.internal/>
-    <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/819ab8e</last.release>
+    <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/762e56b</last.release>
     <maven.compiler.release>17</maven.compiler.release>
     <skipTests>false</skipTests>
     <!-- Whether bin/cds.sh is left out, which prepares the tests with processes. -->

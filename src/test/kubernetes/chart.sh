@@ -121,14 +121,13 @@ ready_pod() {
     refused clusterId=shop-2 'it has: shop-2, TLS true'
 )
 
-# With --reuse-values, the templates get the defaults of the last release.
-(
+# With --reuse-values, the templates get the defaults of the installed release.
+for defaults in src/test/resources/released/*/values.yaml; do (
     seeing /dev/null
-    sed "s/^image: .*/$(grep '^image: ' conf/deploy/chart/values.yaml)/" src/test/resources/released/819ab8e/values.yaml \
-        >"$chart/values.yaml"
-    generate | diff -u $plain - || fail "the values of the last release give other manifests"
+    sed "s/^image: .*/$(grep '^image: ' conf/deploy/chart/values.yaml)/" "$defaults" >"$chart/values.yaml"
+    generate | diff -u $plain - || fail "$defaults gives other manifests"
     render "${released[@]}" >/dev/null
-)
+); done
 
 # As a dependency, twice.
 (

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Released operations keep their bytes and their format level, and no other operation gets a released level. */
 final class KvKindsTest {
-    private static final int NEWEST_RELEASED = FormatLevel.FOURTH;
+    private static final int NEWEST_RELEASED = FormatLevel.FIFTH;
 
     private static final byte[] KEY = {0x0a};
     private static final byte[] VALUE = {0x0b};
@@ -28,14 +28,17 @@ final class KvKindsTest {
             new KvCommand.Transaction(
                             List.of(new KvCommand.Condition(KEY, Optional.of(VALUE))),
                             List.of(new KvCommand.Delete(KEY))),
-                    "level 3: 010700000001000000010a000000010b000000010000000301020a");
+                    "level 3: 010700000001000000010a000000010b000000010000000301020a",
+            new KvCommand.PutKeepingExpiry(KEY, VALUE), "level 5: 0108000000010a0b");
 
     private static final Map<KvQuery, String> QUERIES = Map.of(
             new KvQuery.Get(KEY), "level 1: 01100a",
             new KvQuery.Scan(KEY, Optional.empty(), 2), "level 1: 0111000000010affffffff00000002",
             new KvQuery.Changes(KEY, true, 3, 2), "level 3: 0112000000010a01000000000000000300000002",
             new KvQuery.ChangesInGeneration(new KvQuery.Changes(KEY, true, 3, 2), 4),
-                    "level 4: 0113000000010a010000000000000003000000020000000000000004");
+                    "level 4: 0113000000010a010000000000000003000000020000000000000004",
+            new KvQuery.ScanWithExpiry(new KvQuery.Scan(KEY, Optional.empty(), 2), 3),
+                    "level 5: 0114000000010affffffff0000000200000003");
 
     @Test
     void releasedOperationsKeepTheirBytesAndLevels() {

@@ -23,6 +23,9 @@ import java.util.zip.ZipInputStream;
 public record Release(Path folder) {
     private static final Path ALL = Path.of("src/test/resources/released");
 
+    /** The newest release without shards, histories, and the file that marks the end of a log. */
+    public static final Release V1_0_0 = new Release(ALL.resolve("819ab8e"));
+
     /** Returns all releases with which later versions must be compatible. */
     public static List<Release> all() {
         try (Stream<Path> folders = Files.list(ALL)) {
@@ -79,7 +82,12 @@ public record Release(Path folder) {
 
     /** Writes the data folders of the nodes into {@code data} in this folder. */
     public void unpackInto(Path target) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file("data.zip")))) {
+        unpack("data.zip", target);
+    }
+
+    /** Unpacks an archive of this release into a folder. */
+    public void unpack(String archive, Path target) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file(archive)))) {
             for (ZipEntry next = zip.getNextEntry(); next != null; next = zip.getNextEntry()) {
                 Path file = target.resolve(next.getName());
                 Files.createDirectories(file.getParent());

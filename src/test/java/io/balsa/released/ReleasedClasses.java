@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import io.balsa.it.fixture.Waiting;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -34,9 +36,25 @@ public final class ReleasedClasses extends URLClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
+        if (name.startsWith(TicketMachine.class.getName())) {
+            return defineTestClass(name);
+        }
         return name.startsWith("io.balsa.")
                 ? super.findClass(name)
                 : Release.class.getClassLoader().loadClass(name);
+    }
+
+    /** Defines a class of the tests again, so that it links with the released classes. */
+    private Class<?> defineTestClass(String name) throws ClassNotFoundException {
+        try (InputStream file = Release.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
+            if (file == null) {
+                throw new ClassNotFoundException(name);
+            }
+            byte[] bytes = file.readAllBytes();
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
     }
 
     /** Starts a node with the key-value machine. The caller must close it. */

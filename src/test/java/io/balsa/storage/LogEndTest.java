@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log that has lost its end is not taken for a shorter one. {@link CrashTest} shows that no crash looks so. */
@@ -102,13 +103,18 @@ final class LogEndTest {
         assertThat(TestFolder.open(disk).log().last().index()).isBetween(1L, LAST - 1L);
     }
 
-    @Test
-    void theLastReleaseOpensTheFolderAndMayShortenItsLog(@TempDir Path folder) throws Exception {
+    static List<Release> releases() throws IOException {
+        return List.of(Release.V1_0_0, Release.last());
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aReleaseOpensTheFolderAndMayShortenItsLog(Release release, @TempDir Path folder) throws Exception {
         try (Storage storage = TestFolder.open(new FileDisk(folder))) {
             write(storage.log(), 1, LAST);
         }
 
-        truncateWithRelease(folder, 100);
+        truncateWith(release, folder, 100);
 
         FileDisk files = new FileDisk(folder);
         try (Storage storage = TestFolder.open(files)) {
@@ -118,8 +124,8 @@ final class LogEndTest {
         assertThatThrownBy(() -> TestFolder.open(files)).hasMessageContaining("was synced up to 99");
     }
 
-    private static void truncateWithRelease(Path folder, long from) throws Exception {
-        URL[] jar = {Release.last().file("balsa-core.jar").toUri().toURL()};
+    private static void truncateWith(Release version, Path folder, long from) throws Exception {
+        URL[] jar = {version.file("balsa-core.jar").toUri().toURL()};
         try (URLClassLoader release = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
             Object files = release.loadClass(FileDisk.class.getName())
                     .getConstructor(Path.class)

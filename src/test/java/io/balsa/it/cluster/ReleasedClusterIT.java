@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>In CI, {@code ReleasedDataTest} opens this data, {@code QuotaTest} keeps a state that is above its first quota,
  * and {@code VersionsIT} has released clients.
  */
-@Tag("soak")
+@Tag("platform")
 final class ReleasedClusterIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int EXIT_QUOTA = 11;

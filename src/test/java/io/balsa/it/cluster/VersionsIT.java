@@ -18,15 +18,13 @@ import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.released.Release;
 import io.balsa.released.ReleasedClasses;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Clusters of two versions. Nodes of a released version are replaced one by one by nodes of this build, and these by
  * released ones again, while clients go on: no command fails, nothing acknowledged is lost, and what the clients
- * were told fits some order. All nodes run in this JVM, except the released ones of the longer form.
+ * were told fits some order. All nodes run in this JVM, except the released ones of the platform tier.
  */
 @Tag("long")
 final class VersionsIT {
@@ -82,6 +80,7 @@ final class VersionsIT {
 
     private final Map<String, AutoCloseable> releasedInJvm = new HashMap<>();
     private CounterClient counterClient;
+    private ThrowingConsumer<String> beforeStop = id -> {};
 
     /** Starts a node with the data that it has. */
     private interface Start {
@@ -106,33 +105,32 @@ final class VersionsIT {
         assertAll(releasedInJvm.values().stream().map(node -> node::close));
     }
 
-    static List<Release> firstAndLastRelease() throws IOException {
-        Release first = Collections.min(Release.all(), Comparator.comparingInt(Release::formatLevel));
-        return List.of(first, Release.last());
-    }
-
-    @ParameterizedTest
-    @MethodSource("firstAndLastRelease")
-    void aClusterIsUpgradedNodeByNodeAndItsLeaderGoesBackUnderLoad(Release release) throws Exception {
+    @Test
+    void theLastReleaseIsUpgradedWithShardsAndEventsAndItsLeaderGoesBackUnderLoad() throws Exception {
+        Release release = Release.last();
         releasedClasses = new ReleasedClasses(release, Version.libraries());
-        upgrade(
-                release,
-                1,
-                id -> releasedInJvm.put(id, releasedClasses.startNode(NodesInTestJvm.config(folder, id, ""))));
+        Start inThisJvm = id -> releasedInJvm.put(id, releasedClasses.startNode(NodesInTestJvm.config(folder, id, "")));
+        Version released = startCluster(release, inThisJvm, ShardWorkload.SETTINGS);
+
+        try (ShardWorkload shards = new ShardWorkload(connect())) {
+            beforeStop = shards::beforeStopOf;
+            upgrade(release, released, 1, inThisJvm);
+            shards.endAndVerify();
+        }
     }
 
     /** In CI, {@code ReleasedDataTest} has the data of each release, and {@code ReleasedMessagesTest} its messages. */
     @ParameterizedTest
     @MethodSource("io.balsa.released.Release#all")
-    @Tag("soak")
+    @Tag("platform")
     void aClusterIsUpgradedNodeByNodeAndAllGoBackUnderLoad(Release release) throws Exception {
-        upgrade(release, 3, id -> nodes.start(id));
+        upgradeProcesses(release, 3);
     }
 
     @Test
-    @Tag("soak")
+    @Tag("platform")
     void anUpgradedClusterGetsShardsInASecondRoundUnderLoad() throws Exception {
-        upgrade(Release.last(), 0, id -> nodes.start(id));
+        upgradeProcesses(Release.V1_0_0, 0);
         String set = "raft.shards.accounts { count = 2, state-machine = " + KeyValueMachine.class.getName() + " }";
 
         try (CounterClient pulse = CounterClient.start(connect(), "second-round", PULSE)) {
@@ -151,10 +149,15 @@ final class VersionsIT {
         }
     }
 
-    private void upgrade(Release release, int goingBack, Start asReleased) throws Exception {
+    private void upgradeProcesses(Release release, int goingBack) throws Exception {
+        Start asProcess = id -> nodes.start(id);
+        upgrade(release, startCluster(release, asProcess), goingBack, asProcess);
+    }
+
+    /** Starts three nodes of a release, and returns its distribution. */
+    private Version startCluster(Release release, Start asReleased, String... settings) throws Exception {
         Version released = Version.of(release, folder);
-        String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
-        nodes = new NodeProcesses(folder);
+        nodes = new NodeProcesses(folder, settings);
         today = new NodesInTestJvm(nodes);
         nodes.runFrom(released.home(), Map.of());
         for (String id : nodes.ids()) {
@@ -163,6 +166,11 @@ final class VersionsIT {
         today.awaitLeaderAmong(nodes.ids());
         nodes.await("the formats of the release are in use", () -> nodes.ids().stream()
                 .allMatch(id -> level(id) == release.formatLevel()));
+        return released;
+    }
+
+    private void upgrade(Release release, Version released, int goingBack, Start asReleased) throws Exception {
+        String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
         check(Version.TODAY, verbs);
         List<ContendingClient.Note> notes = replaceUnderLoad(release, goingBack, asReleased);
         nodes.awaitEqualLogs();
@@ -205,6 +213,7 @@ final class VersionsIT {
         for (int done = 0; done < count; done++) {
             String id = turn.of(left, today.awaitLeaderAmong(nodes.ids()));
             left.remove(id);
+            beforeStop.accept(id);
             stop(id);
             String leader = today.awaitLeaderAmong(nodes.others(id));
             start.of(id);

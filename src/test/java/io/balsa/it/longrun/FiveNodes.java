@@ -79,7 +79,7 @@ final class FiveNodes implements AutoCloseable {
     private final Set<String> full = new HashSet<>();
     private final List<ProcessorLimit> limits = new ArrayList<>();
 
-    /** With shards, no node runs the last release, which has none. */
+    /** With shards, no node runs the last release. {@code VersionsIT} has shards on two versions. */
     FiveNodes(Path folder, Version release, boolean hasShards, Vigil vigil) throws IOException, InterruptedException {
         this.folder = folder;
         this.release = release;

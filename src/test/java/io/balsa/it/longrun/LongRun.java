@@ -98,7 +98,7 @@ final class LongRun {
     private String play(FiveNodes nodes, Operator operator, Clients clients, History history, Rounds rounds)
             throws Exception {
         nodes.startAll();
-        operator.awaitFormats(FormatLevel.FOURTH);
+        operator.awaitFormats(FormatLevel.FIFTH);
         operator.awaitSound();
         clients.start(new SplittableRandom(seed));
         rounds.awaitProgress();

@@ -70,7 +70,7 @@ final class Operator implements AutoCloseable {
         repeat("the addition of " + id, () -> admin.add(id, nodes.endpoint(id)));
     }
 
-    /** A leader of the last release refuses the repetition of a removal. */
+    /** A leader of 1.0.0 or earlier refuses the repetition of a removal. */
     void remove(String id) throws Exception {
         if (nodes.shards().isPresent()) {
             beginDrain(id);
