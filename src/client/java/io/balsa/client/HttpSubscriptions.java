@@ -35,15 +35,16 @@ final class HttpSubscriptions {
         private CompletionStage<?> processed = CompletableFuture.completedFuture(null);
         private OptionalLong generation = OptionalLong.empty();
         private Optional<String> problem = Optional.empty();
-        private long pausedUntil = System.nanoTime();
+        private long pausedUntil;
         private long next;
 
         /** The id in the current tunnel; 0 while it has none. */
         private long id;
 
-        State(Subscriber wish, long deadline) {
+        State(Subscriber wish, long deadline, long now) {
             this.wish = wish;
             this.deadline = deadline;
+            this.pausedUntil = now;
             this.next = wish.from();
         }
     }
@@ -60,8 +61,8 @@ final class HttpSubscriptions {
     /**
      * @param deadline time by which a node must have started to deliver; later deliveries have no deadline
      */
-    void add(Subscriber wish, long deadline) {
-        State state = new State(wish, deadline);
+    void add(Subscriber wish, long deadline, long now) {
+        State state = new State(wish, deadline, now);
         subscriptions.add(state);
         wish.cancelled().thenRun(() -> transport.execute(() -> end(state, new Outcome.Done<>(null))));
     }

@@ -10,6 +10,7 @@ import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.tunnel.Failover;
 import io.balsa.client.tunnel.Frame;
+import io.balsa.client.tunnel.TunnelEnvironment;
 import io.balsa.client.tunnel.TunnelSocket;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.protocol.AdminQuestion;
@@ -17,7 +18,6 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.threads.Log;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +46,7 @@ final class HttpTransport implements Transport {
 
     private final HttpClientSettings settings;
     private final RequestQueue requestQueue;
+    private final TunnelEnvironment environment;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -67,10 +68,13 @@ final class HttpTransport implements Transport {
      */
     private long ids;
 
-    private HttpTransport(HttpClientSettings settings, Target target, RequestQueue requestQueue) {
+    HttpTransport(
+            HttpClientSettings settings, Target target, RequestQueue requestQueue, TunnelEnvironment environment) {
+        this.environment = environment;
         this.requestQueue = requestQueue;
         this.settings = settings;
-        this.tunnel = new Failover(settings.forGroup(target.group()), target, events, this::onTunnelChanged);
+        this.tunnel =
+                new Failover(settings.forGroup(target.group()), target, events, this::onTunnelChanged, environment);
         this.endpoints = new Endpoints<>(address -> tunnel);
         endpoints.at(tunnel.address());
         InFlightRequests inFlight = new InFlightRequests(0);
@@ -83,7 +87,8 @@ final class HttpTransport implements Transport {
 
     static Connection open(HttpClientSettings settings, Target target) {
         RequestQueue requestQueue = new RequestQueue(settings.client(), System::nanoTime);
-        return ConnectionRuntime.owning(new HttpTransport(settings, target, requestQueue), requestQueue);
+        return ConnectionRuntime.owning(
+                new HttpTransport(settings, target, requestQueue, TunnelEnvironment.REAL), requestQueue);
     }
 
     @Override
@@ -138,7 +143,7 @@ final class HttpTransport implements Transport {
 
     @Override
     public void subscribe(Subscriber subscriber) {
-        run(() -> subscriptions.add(subscriber, requestQueue.deadline()));
+        run(() -> subscriptions.add(subscriber, requestQueue.deadline(), environment.nanos()));
     }
 
     @Override
@@ -153,7 +158,7 @@ final class HttpTransport implements Transport {
 
     @Override
     public Transport forShard(Target shard, RequestQueue queue) {
-        return new HttpTransport(settings, shard, queue);
+        return new HttpTransport(settings, shard, queue, environment);
     }
 
     /** Tries to close the client's session first. If that fails, the cluster removes the session later. */
@@ -195,7 +200,7 @@ final class HttpTransport implements Transport {
 
     private void wakeTimer() {
         if (!woken.getAndSet(true)) {
-            Future<?> unused = TimerThread.after(Duration.ZERO, () -> work(() -> woken.set(false)));
+            Future<?> unused = environment.after(Duration.ZERO, () -> work(() -> woken.set(false)));
         }
     }
 
@@ -207,7 +212,7 @@ final class HttpTransport implements Transport {
                 task.run();
             }
             if (!closed) {
-                sendPending(System.nanoTime());
+                sendPending(environment.nanos());
             }
         } catch (RuntimeException | Error failure) {
             closed = true;
@@ -248,14 +253,14 @@ final class HttpTransport implements Transport {
         if (interval.isEmpty() || time.compareTo(interval.get()) < 0) {
             timer.cancel(false);
             interval = Optional.of(time);
-            timer = TimerThread.after(time, () -> work(this::tick));
+            timer = environment.after(time, () -> work(this::tick));
         }
     }
 
     private void tick() {
         timer.cancel(false);
         interval = Optional.empty();
-        long now = System.nanoTime();
+        long now = environment.nanos();
         requestQueue.drainTo(dispatcher.sendQueue());
         dispatcher.tick(events);
         adminRequests.expire(now);
@@ -346,7 +351,7 @@ final class HttpTransport implements Transport {
 
         @Override
         public long nanos() {
-            return System.nanoTime();
+            return environment.nanos();
         }
 
         @Override

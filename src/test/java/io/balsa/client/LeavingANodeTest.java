@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.client.tunnel.Failover;
 import io.balsa.client.tunnel.Frame;
+import io.balsa.client.tunnel.TunnelEnvironment;
 import io.balsa.client.tunnel.TunnelSocket;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.protocol.Request;
@@ -47,7 +48,11 @@ final class LeavingANodeTest implements TunnelSocket.Listener {
     void connect() throws Exception {
         nodes = new ScriptedNode();
         failover = new Failover(
-                HttpClientSettings.of(List.of(nodes.url()), ConfigFactory.empty()), TARGET, this, () -> {});
+                HttpClientSettings.of(List.of(nodes.url()), ConfigFactory.empty()),
+                TARGET,
+                this,
+                () -> {},
+                TunnelEnvironment.REAL);
         now = System.nanoTime();
         assertMovesAfter(Duration.ZERO);
     }

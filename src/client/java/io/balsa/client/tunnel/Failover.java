@@ -52,6 +52,7 @@ public final class Failover extends Endpoint {
 
     private final NodeSearch search;
     private final Runnable onChange;
+    private final TunnelEnvironment environment;
 
     /**
      * The requests whose answers are due, oldest first. Each has the time at which it was sent, or at which a server
@@ -66,7 +67,7 @@ public final class Failover extends Endpoint {
     private boolean pinged;
     private long pingedAt;
     private long pingTook;
-    private long committedAt = System.nanoTime();
+    private long committedAt;
     private long leaderlessSince;
     private long usableFrom;
 
@@ -86,11 +87,18 @@ public final class Failover extends Endpoint {
      * @param target an empty name is taken from the first node that greets
      * @param onChange called when the answers to what was sent can no longer arrive
      */
-    public Failover(HttpClientSettings settings, Target target, TunnelSocket.Listener listener, Runnable onChange) {
+    public Failover(
+            HttpClientSettings settings,
+            Target target,
+            TunnelSocket.Listener listener,
+            Runnable onChange,
+            TunnelEnvironment environment) {
         super("tunnel");
-        this.search = new NodeSearch(settings, listener, InetAddress::getAllByName);
+        this.search = new NodeSearch(settings, listener, InetAddress::getAllByName, environment);
         this.target = target;
         this.onChange = onChange;
+        this.environment = environment;
+        this.committedAt = environment.nanos();
     }
 
     public Target target() {
@@ -143,7 +151,7 @@ public final class Failover extends Endpoint {
 
     @Override
     public void send(Target cluster, long number, Request request, long bytes, long timeout) {
-        long now = System.nanoTime();
+        long now = environment.nanos();
         if (!request.mayWait()) {
             due.put(number, now);
         }
@@ -232,7 +240,7 @@ public final class Failover extends Endpoint {
 
     /** Closes all tunnels. The stage completes when their threads are about to end. */
     public CompletionStage<Void> close() {
-        search.stop(System.nanoTime());
+        search.stop(environment.nanos());
         current.ifPresent(TunnelSocket::close);
         current = Optional.empty();
         return search.ended();
@@ -291,7 +299,7 @@ public final class Failover extends Endpoint {
         current.ifPresent(TunnelSocket::close);
         current = socket;
         pinged = false;
-        pingedAt = System.nanoTime();
+        pingedAt = environment.nanos();
         pingTook = 0;
         due.clear();
         failing = Optional.empty();

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /**
@@ -51,6 +50,7 @@ final class NodeSearch {
     private final HttpClientSettings settings;
     private final TunnelSocket.Listener listener;
     private final TunnelSocket.LookUp<InetAddress[]> names;
+    private final TunnelEnvironment environment;
     private final Deque<TunnelSocket> attempts = new ArrayDeque<>();
     private final Set<TunnelSocket> running = ConcurrentHashMap.newKeySet();
     private final Map<HttpEndpoint, EndpointFailures> failures = new HashMap<>();
@@ -59,21 +59,29 @@ final class NodeSearch {
     private final Map<HttpEndpoint, Integer> addressCounts = new HashMap<>();
 
     /** The endpoint to begin with. It is random, so that clients with the same list spread over the nodes. */
-    private final int first = ThreadLocalRandom.current().nextInt(1 << 16);
+    private final int first;
 
     /** Clients with the same name begin at different addresses. */
-    private final int firstAddress = ThreadLocalRandom.current().nextInt(1 << 16);
+    private final int firstAddress;
 
     private int next;
     private int tried;
     private int givenUp;
     private int refused;
-    private long due = System.nanoTime();
+    private long due;
 
-    NodeSearch(HttpClientSettings settings, TunnelSocket.Listener listener, TunnelSocket.LookUp<InetAddress[]> names) {
+    NodeSearch(
+            HttpClientSettings settings,
+            TunnelSocket.Listener listener,
+            TunnelSocket.LookUp<InetAddress[]> names,
+            TunnelEnvironment environment) {
         this.names = names;
         this.settings = settings;
         this.listener = listener;
+        this.environment = environment;
+        this.first = environment.random().nextInt(1 << 16);
+        this.firstAddress = environment.random().nextInt(1 << 16);
+        this.due = environment.nanos();
     }
 
     /** Begins another attempt if it is due. */
@@ -88,7 +96,7 @@ final class NodeSearch {
         List<HttpEndpoint> endpoints = settings.endpoints();
         HttpEndpoint endpoint = endpoints.get(Math.floorMod(first + next, endpoints.size()));
         int round = next / endpoints.size();
-        TunnelSocket socket = new TunnelSocket(
+        TunnelSocket socket = environment.socket(
                 endpoint,
                 settings.credentials(),
                 listener,
@@ -120,7 +128,7 @@ final class NodeSearch {
                 () -> failures.remove(socket.endpoint()));
         int size = addresses();
         long pause = tried % size == 0 ? SHORTEST_PAUSE << Math.min(tried / size, MOST_DOUBLINGS) : 0;
-        due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+        due = now + pause / 2 + environment.random().nextLong(pause / 2 + 1);
     }
 
     /** Returns how many addresses all endpoints have. A name counts as one until it has been tried. */
@@ -136,7 +144,7 @@ final class NodeSearch {
      */
     void awaitElection(long now) {
         long pause = ELECTION_PAUSE << Math.min(tried - 1, MOST_ELECTION_DOUBLINGS);
-        due = now + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2);
+        due = now + pause / 2 + environment.random().nextLong(pause / 2);
     }
 
     /** Ends all attempts. The next search begins without a long pause. */

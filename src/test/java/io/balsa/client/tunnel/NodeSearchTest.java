@@ -80,9 +80,11 @@ final class NodeSearchTest implements TunnelSocket.Listener {
 
     private NodeSearch search() {
         HttpClientSettings settings = HttpClientSettings.of(List.of("http://all.test:" + port), ConfigFactory.empty());
-        NodeSearch search = new NodeSearch(settings, this, host -> named.stream()
-                .map(ServerSocket::getInetAddress)
-                .toArray(InetAddress[]::new));
+        NodeSearch search = new NodeSearch(
+                settings,
+                this,
+                host -> named.stream().map(ServerSocket::getInetAddress).toArray(InetAddress[]::new),
+                TunnelEnvironment.REAL);
         searches.add(search);
         return search;
     }

@@ -10,6 +10,6 @@ final class ServerNamesTest {
     @ParameterizedTest
     @CsvSource({"db1, 1", "db1.example, 1", "my_node, 0", "10.0.0.1, 0", "::1, 0"})
     void onlyAValidNameIsSentAndNoOtherHostIsAnError(String host, int names) {
-        assertThat(TunnelSocket.serverNames(host)).hasSize(names);
+        assertThat(TcpTunnelSocket.serverNames(host)).hasSize(names);
     }
 }

@@ -173,7 +173,7 @@ final class TunnelSocketTest implements TunnelSocket.Listener {
 
     private void connect(String scheme) throws IOException {
         HttpEndpoint endpoint = HttpEndpoint.parse(scheme + "://localhost:" + port.getLocalPort());
-        client = new TunnelSocket(
+        client = new TcpTunnelSocket(
                 endpoint, credentials, this, host -> HostAddresses.choose(InetAddress.getAllByName(host), 0, 0));
         client.open();
         line = port.accept();
