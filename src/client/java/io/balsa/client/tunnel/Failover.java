@@ -81,6 +81,9 @@ public final class Failover extends Endpoint {
      */
     private int changes;
 
+    /** Whether the search has passed over its latest greeting, because that came from the current node. */
+    private boolean passedOver;
+
     private record Failing(long since, long last) {}
 
     /**
@@ -230,6 +233,7 @@ public final class Failover extends Endpoint {
             search.proceed(now);
         } else {
             search.stop(now);
+            passedOver = false;
         }
     }
 
@@ -279,12 +283,28 @@ public final class Failover extends Endpoint {
         }
         search.settle(socket, Optional.empty(), now);
         boolean answers = current.isPresent() && silence(now) < silenceLimit();
-        if (answers && !state.hasLeader()) {
+        passedOver = answers && shouldPassOver(state);
+        if (passedOver) {
+            socket.close();
+        } else if (answers && !state.hasLeader()) {
             search.awaitElection(now);
             socket.close();
-            return;
+        } else {
+            changes += current.isPresent() && (hasLeader || !answers) ? 1 : 0;
+            moveTo(socket, state, now);
         }
-        changes += current.isPresent() && (hasLeader || !answers) ? 1 : 0;
+    }
+
+    /**
+     * Returns whether the search goes straight on, because it has reached the current node again. That node is no
+     * better on a second tunnel, and says nothing about the others. But it may be the only one in reach. So it is not
+     * passed over twice in a row, nor at a single address during an election, which more connections would slow down.
+     */
+    private boolean shouldPassOver(Frame.State greeting) {
+        return greeting.address().equals(address) && !passedOver && (greeting.hasLeader() || search.addresses() > 1);
+    }
+
+    private void moveTo(TunnelSocket socket, Frame.State state, long now) {
         target = state.target();
         address = state.address();
         hasLeader = state.hasLeader();

@@ -67,6 +67,7 @@ final class NodeSearch {
     private int next;
     private int tried;
     private int givenUp;
+    private int electionPauses;
     private int refused;
     private long due;
 
@@ -143,7 +144,8 @@ final class NodeSearch {
      * searching clients would slow that election down.
      */
     void awaitElection(long now) {
-        long pause = ELECTION_PAUSE << Math.min(tried - 1, MOST_ELECTION_DOUBLINGS);
+        long pause = ELECTION_PAUSE << Math.min(electionPauses, MOST_ELECTION_DOUBLINGS);
+        electionPauses++;
         due = now + pause / 2 + environment.random().nextLong(pause / 2);
     }
 
@@ -156,6 +158,7 @@ final class NodeSearch {
             failures.clear();
             tried = 0;
             givenUp = 0;
+            electionPauses = 0;
             due = now + (SHORTEST_PAUSE << refused);
         }
     }
