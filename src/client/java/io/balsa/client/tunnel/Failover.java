@@ -330,7 +330,7 @@ public final class Failover extends Endpoint {
         return current.isEmpty()
                 || silence(now) >= silenceLimit()
                 || (!hasLeader && now - leaderlessSince >= SILENCE + 2 * pingTook)
-                || (hasLeader && stuckFor(now) >= STUCK_FACTOR * silenceLimit() + patience());
+                || stuckFor(now) >= STUCK_FACTOR * silenceLimit() + patience();
     }
 
     /**

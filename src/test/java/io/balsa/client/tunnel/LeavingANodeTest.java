@@ -49,6 +49,14 @@ final class LeavingANodeTest implements TunnelSocket.Listener {
         assertLeavesWithin(State.LEADERLESS, 650);
     }
 
+    @Test
+    void aStuckNodeGetsNoMoreTimeWhenItLosesItsLeader() {
+        ModelNode node = cluster.node(failover.nodeAddress());
+        cluster.after(1800, () -> node.become(State.LEADERLESS));
+
+        assertLeavesWithin(State.STUCK, 2050);
+    }
+
     private void assertLeavesWithin(State state, int millis) {
         String node = failover.nodeAddress();
         cluster.node(node).become(state);
