@@ -45,7 +45,7 @@ public final class Failover extends Endpoint {
      */
     private static final int STUCK_FACTOR = 4;
 
-    /** Two failures that are further apart than this do not count as one run of failures. */
+    /** A run of failures ends when no request follows within this time. */
     private static final long LONGEST_RETRY = Duration.ofSeconds(3).toNanos();
 
     private static final int MOST_DOUBLINGS = 4;
@@ -202,8 +202,8 @@ public final class Failover extends Endpoint {
             return false;
         }
         if (isCurrent) {
-            due.remove(frame.id());
-            onAnswer(frame, now);
+            Long sentAt = due.remove(frame.id());
+            onAnswer(frame, sentAt == null ? now : sentAt, now);
         }
         return isCurrent;
     }
@@ -250,7 +250,7 @@ public final class Failover extends Endpoint {
         return search.ended();
     }
 
-    private void onAnswer(Frame frame, long now) {
+    private void onAnswer(Frame frame, long sentAt, long now) {
         if (frame instanceof Frame.Replied replied && replied.reply() instanceof ClientReply.Submitted) {
             committedAt = now;
         }
@@ -258,9 +258,9 @@ public final class Failover extends Endpoint {
             changes = 0;
             failing = Optional.empty();
         } else {
-            long since = failing.filter(known -> now - known.last() < LONGEST_RETRY)
+            long since = failing.filter(known -> sentAt - known.last() < LONGEST_RETRY)
                     .map(Failing::since)
-                    .orElse(now);
+                    .orElse(sentAt);
             failing = Optional.of(new Failing(since, now));
         }
     }
@@ -354,9 +354,11 @@ public final class Failover extends Endpoint {
         }
     }
 
+    /** Returns the length of the run of failures, from its first request on, and of the wait that has followed it. */
     private long failingFor(long now) {
-        return failing.filter(known -> now - known.last() < LONGEST_RETRY)
-                .map(known -> known.last() - known.since())
+        long wait = longestWait(now);
+        return failing.filter(known -> now - wait - known.last() < LONGEST_RETRY)
+                .map(known -> known.last() - known.since() + Math.min(wait, now - known.last()))
                 .orElse(0L);
     }
 

@@ -57,13 +57,26 @@ final class LeavingANodeTest implements TunnelSocket.Listener {
         assertLeavesWithin(State.STUCK, 2050);
     }
 
+    /** After two stuck nodes the limit is eight seconds, which no single request waits. */
+    @Test
+    void theWaitsOfRequestsThatTimeOutAddUp() {
+        assertLeavesWithin(State.STUCK, 2050);
+        assertLeavesWithin(State.STUCK, 4050);
+        sendAndWait(State.STUCK, 5000);
+        assertLeavesWithin(State.STUCK, 3250);
+    }
+
     private void assertLeavesWithin(State state, int millis) {
         String node = failover.nodeAddress();
-        cluster.node(node).become(state);
+        sendAndWait(state, millis);
+        assertThat(failover.nodeAddress()).as(cluster.story()).isNotEqualTo(node);
+    }
+
+    private void sendAndWait(State state, int millis) {
+        cluster.node(failover.nodeAddress()).become(state);
         long timeout = Duration.ofSeconds(5).toNanos();
         failover.send(TARGET, 1, new Request.OpenSession(Optional.empty()), 1, timeout);
         passMillis(millis);
-        assertThat(failover.nodeAddress()).as(cluster.story()).isNotEqualTo(node);
     }
 
     private void passMillis(int millis) {
