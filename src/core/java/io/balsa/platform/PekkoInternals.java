@@ -64,7 +64,7 @@ public final class PekkoInternals {
     public static ActorRef actorUnderConstruction() {
         // While an actor is constructed, Pekko puts null on top of this stack, above the context of that actor.
         Seq<ActorContext> contexts = ActorCell.contextStack().get();
-        ActorContext top = contexts.head();
+        ActorContext top = contexts.apply(0);
         return (top == null ? contexts.apply(1) : top).self();
     }
 
@@ -227,7 +227,7 @@ public final class PekkoInternals {
 
         /** Returns whether the association is among the {@link #peers}. */
         public boolean lists(Peer peer) {
-            return registry.allAssociations().contains(peer.association());
+            return CollectionConverters.asJava(registry.allAssociations()).contains(peer.association());
         }
 
         /** Returns whether the association is in use, or is still found by the id that its process had. */

@@ -88,7 +88,7 @@ final class InboundConnection {
             return false;
         }
         int unfinished = frames.incompleteBytes();
-        if (unfinished <= bytes.length()) {
+        if (unfinished <= bytes.size()) {
             frameBegunAt = heardAt;
         }
         port.keep(keep(unfinished));

@@ -14,6 +14,7 @@ import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * A message in the form in which a version sends it. In a file it is one line with the three values separated by
@@ -46,7 +47,8 @@ record SentMessage(String manifest, int serializer, byte[] bytes) {
      * The form in which the actor system sends the message. It must be the system that the message's actors belong to.
      */
     static SentMessage of(Object message, int encoding, Serialization wire) {
-        Serializer serializer = wire.serializerByIdentity().apply(encoding);
+        Serializer serializer =
+                CollectionConverters.asJava(wire.serializerByIdentity()).get(encoding);
         byte[] bytes =
                 Serialization$.MODULE$.withTransportInformation(wire.system(), () -> serializer.toBinary(message));
         return new SentMessage(Serializers.manifestFor(serializer, message), encoding, bytes);

@@ -70,7 +70,10 @@ final class ExhaustivenessTest {
     @Test
     void thereIsASampleOfEveryKind() {
         List<Class<?>> kinds = leaves(RaftMessage.class).toList();
-        assertThat(samples().stream().map(ExhaustivenessTest::kind).distinct().toList())
+        assertThat(samples().stream()
+                        .<Class<?>>map(ExhaustivenessTest::kind)
+                        .distinct()
+                        .toList())
                 .containsExactlyInAnyOrderElementsOf(kinds);
     }
 

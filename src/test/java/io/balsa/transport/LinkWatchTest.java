@@ -27,6 +27,7 @@ import org.apache.pekko.io.dns.ARecord;
 import org.apache.pekko.io.dns.CachePolicy;
 import org.apache.pekko.io.dns.DnsProtocol;
 import org.apache.pekko.io.dns.ResourceRecord;
+import org.apache.pekko.japi.Util;
 import org.apache.pekko.remote.AddressUidExtension;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.testkit.javadsl.TestKit;
@@ -36,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import scala.Tuple2;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Two actor systems with the shipped settings of Artery. Each sends to a reference, as nodes and clients do. */
 @Tag("long")
@@ -209,9 +209,7 @@ final class LinkWatchTest {
         CachePolicy.Ttl ttl = CachePolicy.Ttl$.MODULE$.fromPositive(Duration.ofHours(1));
         List<ResourceRecord> records = List.of(new ARecord(host, ttl, address));
         DnsProtocol.Resolved found = new DnsProtocol.Resolved(
-                host,
-                CollectionConverters.asScala(records).toList(),
-                CollectionConverters.asScala(List.<ResourceRecord>of()).toList());
+                host, Util.immutableSeq(records), Util.immutableSeq(List.<ResourceRecord>of()));
         ((SimpleDnsCache) Dns.get(system).cache()).put(new Tuple2<>(host, DnsProtocol.ipRequestType()), found, ttl);
     }
 

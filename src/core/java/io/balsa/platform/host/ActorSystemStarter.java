@@ -24,8 +24,7 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.serialization.SerializationSetup;
-import org.apache.pekko.serialization.SerializerDetails;
-import scala.jdk.javaapi.CollectionConverters;
+import scala.collection.immutable.Vector$;
 
 /**
  * Starts an actor system. If the start fails, nothing of it keeps running.
@@ -108,8 +107,7 @@ public final class ActorSystemStarter {
                         .withClassloader(ClassPath.loader()),
                 SerializationSetup.apply(system -> {
                     begun.set(system);
-                    return CollectionConverters.asScala(List.<SerializerDetails>of())
-                            .toList();
+                    return Vector$.MODULE$.empty();
                 }));
     }
 
