@@ -1,12 +1,14 @@
 package io.balsa.cli;
 
 import io.balsa.cli.cluster.RemoteCluster;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.show.Output;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,11 +27,13 @@ public final class InProcessClient {
     /** Does the same with variables, and with an output that another thread can read meanwhile. */
     public static Ended run(Path home, Map<String, String> variables, ByteArrayOutputStream out, String... line) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Map<String, String> environment = new HashMap<>(Timeouts.variables());
+        environment.putAll(variables);
         TerminalContext terminalContext = new TerminalContext(
                 new Output(out, new PrintStream(err, true, StandardCharsets.UTF_8), Output.Target.FILE),
                 Optional.of(new ByteArrayInputStream(new byte[0])),
                 false,
-                variables,
+                environment,
                 Optional.of(home),
                 RemoteCluster::new);
         try (ClientMain client = ClientMain.of(terminalContext)) {

@@ -64,9 +64,10 @@ public final class CostRecorder implements TestExecutionListener {
     }
 
     private static Optional<String> outerClass(TestIdentifier test) {
+        // Nested classes, and the rows of a parameterized class, lie deeper than the engine and its class.
         return test.getSource()
                 .filter(ClassSource.class::isInstance)
                 .map(source -> ((ClassSource) source).getClassName())
-                .filter(name -> !name.contains("$"));
+                .filter(name -> test.getUniqueIdObject().getSegments().size() == 2);
     }
 }

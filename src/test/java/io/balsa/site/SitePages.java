@@ -3,6 +3,7 @@ package io.balsa.site;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Reads the pages of the manual, and writes down what a page should say when it is out of date. */
 public final class SitePages {
@@ -30,5 +31,15 @@ public final class SitePages {
             throw new AssertionError(reason + "\n" + writeExpected(page, text));
         }
         Files.writeString(FOLDER.resolve(page), text);
+    }
+
+    /** Returns a block of code from a file, counted from 0 among those in its language. */
+    public static String block(String page, String language, int number) throws IOException {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of(page)))
+                .results()
+                .toList()
+                .get(number)
+                .group(1);
     }
 }

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes go from the tutorial's bank to its second version, while a client keeps sending transfers. */
-@Tag("long")
 @Tag("light")
 final class BankUpgradeIT {
     private static final int LOOPS = 8;

@@ -8,6 +8,7 @@ import io.balsa.Raft;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.tls.CertificateAuthority;
@@ -21,12 +22,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The end of a running node's certificate reaches its operator in every way, until the file is renewed. */
-@Tag("long")
 final class CertificateEndIT {
     private static final String NODE = "urn:balsa:node:n1";
     private static final String ALARM = "raft_alarm{alarm=\"certificate-expiring\"";
@@ -73,7 +72,7 @@ final class CertificateEndIT {
                         keys,
                         ours.trust(folder.resolve("trust")),
                         CertificateAuthority.password(folder.resolve("password")));
-        return Raft.start(ConfigFactory.parseString(settings), new KeyValueMachine());
+        return Raft.start(Timeouts.with(ConfigFactory.parseString(settings)), new KeyValueMachine());
     }
 
     private double metric(String start, String label) throws IOException {

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes and clients start on threads whose context class loader does not know Balsa, as in Play or Spring Boot. */
-@Tag("long")
 @Tag("light")
 final class ClassLoadersIT {
     private static final byte[] COMMAND = {1};

@@ -16,12 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program is compiled and run with the five jars of {@code balsa-client} alone. */
-@Tag("long")
 final class ClientJarIT {
     /** What needs the copied modules of Jackson, the copied class of the core, or the log without SLF4J. */
     private static final String MORE = """

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The contract of a {@link Connection}, over Artery and over HTTP, with three servers. */
-@Tag("long")
 @Tag("light")
 final class ConnectionIT {
     private static final Target TARGET = new Target("test", "main");

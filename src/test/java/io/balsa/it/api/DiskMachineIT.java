@@ -22,6 +22,7 @@ import io.balsa.example.EventLogV2;
 import io.balsa.example.EventLogV2.GetHead;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
@@ -42,7 +43,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -137,7 +137,6 @@ final class DiskMachineIT {
     }
 
     @Test
-    @Tag("long")
     void inThePekkoExtensionASlowQueryKeepsItsViewAndDelaysNoCommand() {
         Slow slow = new Slow();
         try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
@@ -170,7 +169,7 @@ final class DiskMachineIT {
     }
 
     private Config config() {
-        return ConfigFactory.parseMap(Map.of(
+        return Timeouts.with(ConfigFactory.parseMap(Map.of(
                         "cluster-id",
                         "shop",
                         "node-id",
@@ -181,6 +180,6 @@ final class DiskMachineIT {
                         folder.toString(),
                         "warmup",
                         "off"))
-                .atKey("raft");
+                .atKey("raft"));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.Raft;
@@ -15,6 +14,7 @@ import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Target;
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three servers in one JVM over loopback, each embedded through the plain-Java entry point. */
-@Tag("long")
 @Tag("light")
 final class EmbeddedClusterIT {
     private static final TestCluster.Builder THREE =
@@ -261,7 +260,7 @@ final class EmbeddedClusterIT {
 
     /** Returns the log from this index on, from any server that has it. */
     private List<Payload> payloads(long from) {
-        Config config = ConfigFactory.load();
+        Config config = Timeouts.client();
         List<String> endpoints = cluster.nodes().stream().map(TestNode::address).toList();
         try (Connection connection = Connection.open(endpoints, new Target("test", "main"), config)) {
             List<Payload> payloads = new ArrayList<>();

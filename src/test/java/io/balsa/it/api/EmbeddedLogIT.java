@@ -80,7 +80,6 @@ final class EmbeddedLogIT {
     }
 
     @Test
-    @Tag("long")
     void logsEachImportantEventOnce() throws Exception {
         try (TestCluster cluster = logging.setting("raft.warmup", "on").start()) {
             cluster.nodes().get(2).stop();

@@ -16,12 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that embed {@code io.balsa.Raft}, each in a process of its own. */
-@Tag("long")
 final class EmbeddedProcessIT {
     private static final String PROGRAM = "io.balsa.bench.InsideNode";
 

@@ -10,6 +10,7 @@ import io.balsa.client.Connection;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.machine.StateMachine;
 import io.balsa.protocol.Target;
@@ -38,7 +39,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed start leaves no thread or port behind that would keep the process from ending or from starting again. */
-@Tag("long")
 @Tag("light")
 final class FailedStartIT {
     private static final Target TARGET = new Target("lonely", "main");
@@ -199,7 +199,7 @@ final class FailedStartIT {
     }
 
     private Config config(Map<String, Object> more) {
-        return ConfigFactory.parseMap(more)
+        return Timeouts.with(ConfigFactory.parseMap(more))
                 .withFallback(ConfigFactory.parseMap(Map.of(
                         "raft.cluster-id",
                         "lonely",

@@ -16,6 +16,7 @@ import io.balsa.it.fixture.GuestProgram;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.machine.StateMachine;
 import io.balsa.protocol.Target;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node and a client in the process of another program: its hooks, its threads and its mistakes. */
-@Tag("long")
 @Tag("light")
 final class GuestIT {
     @TempDir
@@ -173,7 +173,7 @@ final class GuestIT {
     }
 
     private Config config() {
-        return ConfigFactory.parseMap(Map.of(
+        return Timeouts.with(ConfigFactory.parseMap(Map.of(
                         "cluster-id", "it",
                         "node-id", "n",
                         "rehearsal", "off",
@@ -181,6 +181,6 @@ final class GuestIT {
                         "http.port", httpPort,
                         "data-dir", folder.toString(),
                         "peers.n", "pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft"))
-                .atKey("raft");
+                .atKey("raft"));
     }
 }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.balsa.it.fixture.CountingMachine;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.HttpCaller;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
@@ -27,12 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes start, elect, write and stop while their log takes no line, and they lose no audit line. */
-@Tag("long")
 final class HangingLogIT {
     /** An operator's file, with one appender that blocks, and with all of Pekko's lines. */
     private static final String OWN_LOGBACK = """
@@ -82,13 +81,13 @@ final class HangingLogIT {
     @Test
     void httpRefusesAdministrationBeforeItsLinesWouldBeDropped() throws Exception {
         try (HangingLog log = new HangingLog();
-                HttpNodes nodes = new HttpNodes(folder, 1, Map.of())) {
+                Nodes nodes = new Nodes(folder, 1, Map.of())) {
             nodes.startLedByFirst(1);
             while (LogQueue.shared().hasRoomForAudit()) {
                 QueuedLogger.of(LogLine.AUDIT).info("x".repeat(100_000));
             }
 
-            HttpNodes.Answer refused = nodes.post(1, "/api/v1/snapshot", "");
+            HttpCaller.Answer refused = nodes.post(1, "/api/v1/snapshot", "");
             assertThat(refused.status()).isEqualTo(503);
             assertThat(refused.text()).contains("cannot be audited");
             assertThat(refused.json().get("outcome").asText()).isEqualTo("none");

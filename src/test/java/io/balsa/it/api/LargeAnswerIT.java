@@ -24,14 +24,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Replies near and above {@code maximum-large-frame-size}, which is 4 MiB, from the leader to another actor system:
  * that of the client, or that of the follower which passes on the requests of a client on HTTP.
  */
-@Tag("long")
 final class LargeAnswerIT {
     private static final int TOO_LARGE = 5 << 20;
     private static final int LARGE = 3 << 20;

@@ -3,7 +3,6 @@ package io.balsa.it.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.RaftClient;
@@ -11,6 +10,7 @@ import io.balsa.client.RequestQueue;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PekkoSettings;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.Target;
 import io.balsa.testkit.TestCluster;
@@ -21,15 +21,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many client actors in one actor system, each with a session of its own. */
-@Tag("long")
 final class ManyClientsIT {
     private static final int CLIENTS = 50;
     private static final int ROUNDS = 10;
-    private static final Config CONFIG = PekkoSettings.at(PekkoSettings.complete(ConfigFactory.load()), "127.0.0.1", 0);
+    private static final Config CONFIG = PekkoSettings.at(PekkoSettings.complete(Timeouts.client()), "127.0.0.1", 0);
 
     @AutoClose("shutdownTestKit")
     private final ActorTestKit kit = ActorTestKit.create("clients", CONFIG);

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One voter is started without a machine that the others have. */
-@Tag("long")
 @Tag("light")
 final class MissingMachineIT {
 

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The clients of waiters and readers, on three nodes. Each test has a machine of its own. */
-@Tag("long")
 @Tag("light")
 final class TypedEffectsIT {
     private static final Duration LONG = Duration.ofMinutes(5);

@@ -2,7 +2,7 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
@@ -13,15 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The verb that a pod runs before it stops, with real nodes. {@code StopRuleTest} has its decisions. */
-@Tag("long")
 @Tag("light")
 final class AwaitStopIT {
     @Test
     void aMemberWaitsForOneThatIsDownAndItsAnnouncementOutlastsTheVerb(@TempDir Path folder) throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of())) {
+        try (Nodes nodes = new Nodes(folder, 3, Map.of())) {
             nodes.startLedByFirst(1, 2, 3);
             nodes.awaitNewestFormats();
-            nodes.stop(3);
+            nodes.crash(3);
             CompletableFuture<Shell.Result> verb = CompletableFuture.supplyAsync(
                     () -> nodes.verb("--endpoints", nodes.url(2), "member", "await-stop", "node-2"),
                     task -> new Thread(task).start());

@@ -3,18 +3,17 @@ package io.balsa.it.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
 import io.balsa.client.LogGapException;
 import io.balsa.client.LogSubscription;
 import io.balsa.client.RefusedException;
 import io.balsa.coordination.Coordination;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.ClientKind;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.protocol.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the runbooks for backup, restore and the loss of a majority, with the commands of {@code backup.md}. */
-@Tag("long")
 @Tag("light")
 final class BackupRunbookIT {
     private static final String KEYS = "/api/v1/kv";
@@ -56,15 +54,13 @@ final class BackupRunbookIT {
     @TempDir
     private Path folder;
 
-    private HttpNodes nodes;
+    private Nodes nodes;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicBoolean writing = new AtomicBoolean(true);
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new HttpNodes(folder.resolve("old"), 3, Map.of());
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
+        nodes = Nodes.started(folder.resolve("old"), 3, Map.of());
         nodes.awaitNewestFormats();
     }
 
@@ -82,18 +78,12 @@ final class BackupRunbookIT {
         long fence = holdLock();
         Answer position = nodes.get(1, KEYS + "/count");
 
-        try (Connection running = connect(1)) {
+        try (Connection running = nodes.connect(ClientKind.ACTOR, 1)) {
             LogSubscription log = running.subscribe(1);
             Waiting.join(log.next(LIMIT));
             restoreEach(saved, fence, position);
             assertFails(log, RefusedException.class);
         }
-    }
-
-    /** Opens a client that learns the name of the cluster from these nodes. */
-    private Connection connect(int... numbers) {
-        List<String> known = IntStream.of(numbers).mapToObj(nodes::address).toList();
-        return Connection.open(known, new Target("", ""), ConfigFactory.load());
     }
 
     private static void assertFails(LogSubscription log, Class<? extends Exception> failure) {
@@ -120,13 +110,13 @@ final class BackupRunbookIT {
 
     @Test
     void recoverBeginsAGenerationForClientsThatKeepRunning() throws Exception {
-        try (Connection client = connect(1, 2, 3);
+        try (Connection client = nodes.connect(ClientKind.ACTOR, 1, 2, 3);
                 Coordination coordination = Coordination.of(client)) {
             Map<String, Optional<String>> seen = new ConcurrentHashMap<>();
             coordination.map("m").watchAll(change -> seen.put(change.key(), change.value()));
             LogSubscription log = client.subscribe(1);
             Waiting.join(log.next(LIMIT));
-            nodes.stop(1);
+            nodes.crash(1);
             nodes.awaitLeader();
             coordination.map("m").put("lost", "v");
             long fence = coordination.lock("job").acquire(LIMIT).fence();
@@ -221,7 +211,7 @@ final class BackupRunbookIT {
         assertThat(nodes.get(1, KEYS + "?after=" + index + "&generation=" + present)
                         .status())
                 .isEqualTo(200);
-        try (Connection client = connect(1)) {
+        try (Connection client = nodes.connect(ClientKind.ACTOR, 1)) {
             assertThat(client.subscribe(index + 1).inGeneration(generation).next(LIMIT))
                     .failsWithin(LIMIT)
                     .withThrowableThat()

@@ -2,29 +2,25 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a running node in the pipelines of a real shell. */
-@Tag("long")
 final class BackupScriptsIT {
     @TempDir
     private Path folder;
 
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of());
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, Map.of());
         for (int i = 0; i < 4; i++) { // more than a pipe holds
             nodes.put(1, "/api/v1/kv/k" + i, "v".repeat(500_000));
         }

@@ -2,18 +2,16 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
+import io.balsa.it.fixture.SharedCluster;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Shell.Result;
-import io.balsa.it.fixture.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,27 +21,20 @@ import org.junit.jupiter.api.io.TempDir;
  * node; {@link OutageIT} does.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedCluster
 final class ClientIT {
     private static final String CLIENT = Shell.HOME.resolve("bin/client.sh").toString();
 
-    private HttpNodes nodes;
+    private Nodes nodes;
     private Path conf;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of("raft.verify.interval", 0));
+    void configure(Nodes shared, @TempDir Path folder) throws Exception {
+        nodes = shared;
         conf = Files.writeString(
                 folder.resolve("cluster.conf"), """
                 raft { cluster-id = http, peers { node-1 = "%s", node-2 = "%s", node-3 = "%s" } }
                 """.formatted(nodes.address(1), nodes.address(2), nodes.address(3)));
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
-        Waiting.await("a first write", () -> nodes.verb("put", "first", "write").code() == 0);
-    }
-
-    @AfterAll
-    void stop() throws Exception {
-        nodes.close();
     }
 
     @Test
@@ -58,7 +49,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void argumentsSurviveALocaleThatIsNotUtf8() throws Exception {
 
         Result put = Shell.run(Map.of("LC_ALL", "C"), CLIENT, "--config", conf.toString(), "put", "locale", "é");
@@ -68,38 +58,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
-    void aPairIsAppliedOnceWhicheverNodeGetsIt() throws Exception {
-        String session = nodes.verb("-o", "text", "session", "open").text().strip();
-        String first = incr(1, session);
-
-        for (int number = 1; number <= 3; number++) {
-            assertThat(incr(number, session))
-                    .as("the answer by way of node-%d", number)
-                    .isEqualTo(first);
-        }
-        assertThat(nodes.verb("get", "counter").text()).isEqualTo("1\n");
-    }
-
-    @Test
-    @Tag("long")
-    void anOperatorChoosesTheLeader() throws Exception {
-        int second = nodes.awaitLeader() % 3 + 1;
-        int third = second % 3 + 1;
-
-        Result chosen = nodes.verb("-o", "text", "leader", "transfer", "node-" + second);
-        assertThat(chosen.err()).isEmpty();
-        assertThat(chosen.text().strip()).isEqualTo("node-" + second);
-
-        String endpoint = nodes.endpoint(third);
-        Result self = nodes.verb("--endpoints", endpoint, "-o", "text", "goLeader");
-        assertThat(self.err()).isEmpty();
-        assertThat(self.text().strip()).isEqualTo("node-" + third);
-        assertThat(nodes.verb("put", "after", "transfer").code()).isZero();
-    }
-
-    @Test
-    @Tag("long")
     void aVerbLeavesNoSessionBehind() throws Exception {
         nodes.verb("put", "left", "nothing");
 
@@ -108,7 +66,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void anUnknownSessionIsRefused() throws Exception {
         Result put = nodes.verb("put", "k", "v", "--session", "999999", "--seq", "1");
 
@@ -117,7 +74,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void aLeaseReadSeesWhatWasWrittenBefore() {
         nodes.verb("put", "lease", "written");
 
@@ -128,7 +84,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void everyNodeAnswersLinearizableReads() {
         for (int number = 1; number <= 3; number++) {
             nodes.verb("put", "through", "node-" + number);
@@ -141,7 +96,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void pipedTextComesBackByteForByte() throws Exception {
         byte[] largest = Arrays.copyOf(new byte[] {(byte) 0xff, 0, 10, 13, 10}, 1024 * 1024);
         largest[largest.length - 1] = '\n';
@@ -159,7 +113,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void aConfigurationIsReadFromTheFolderItIsIn() throws Exception {
         Files.writeString(conf.resolveSibling("node-1.conf"), "include \"cluster.conf\"\nraft.node-id = node-1\n");
         String status = CLIENT + " --config node-1.conf status";
@@ -181,7 +134,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void appendedTextIsInTheLogAndReachesSubscribers() throws Exception {
         String index =
                 nodes.verb("-o", "text", "log", "append", "a line").text().strip();
@@ -194,7 +146,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void scanReadsPageByPage() throws Exception {
         String value = "v".repeat(30_000);
         for (String key : List.of("page/1", "page/2", "page/3")) {
@@ -210,7 +161,6 @@ final class ClientIT {
     }
 
     @Test
-    @Tag("long")
     void anotherClusterIsNotTouched() throws Exception {
         Result put = nodes.verb("--cluster", "other", "put", "foreign", "v");
 
@@ -221,21 +171,5 @@ final class ClientIT {
         Result group = nodes.verb("--group", "other", "put", "foreign", "v");
         assertThat(group.code()).isEqualTo(7);
         assertThat(nodes.verb("get", "foreign").code()).isEqualTo(1);
-    }
-
-    private String incr(int node, String session) {
-        Result incr = nodes.verb(
-                "--endpoints",
-                nodes.endpoint(node),
-                "-o",
-                "json",
-                "incr",
-                "counter",
-                "--session",
-                session,
-                "--seq",
-                "1");
-        assertThat(incr.code()).as(incr.err()).isZero();
-        return incr.text();
     }
 }

@@ -6,12 +6,10 @@ import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Shell;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The log of the command line, as {@code conf/logback-client.xml} configures it. */
-@Tag("long")
 final class ClientLogIT {
     private static final Path SHIPPED = Path.of("conf", "logback-client.xml").toAbsolutePath();
 

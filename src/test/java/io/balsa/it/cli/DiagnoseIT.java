@@ -2,8 +2,8 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell.Result;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Causes real problems in a cluster, and checks that {@code diagnose} finds them. */
-@Tag("long")
 final class DiagnoseIT {
     /** Ignores slow disks and processors, because the test does not depend on the machine that runs it. */
     private static final String[] DIAGNOSE = {"diagnose", "--except", "slow-disk,short-of-cpu"};
@@ -60,7 +59,7 @@ final class DiagnoseIT {
 
     @Test
     void exchangedAddressesAreReportedWithTheNodeThatHasThem() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of())) {
+        try (Nodes nodes = new Nodes(folder, 3, Map.of())) {
             nodes.start(1, 2);
             nodes.start(3, Map.of("raft.peers.node-1", nodes.address(2), "raft.peers.node-2", nodes.address(1)));
             nodes.awaitReady(1, 2);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.InProcessClient;
 import io.balsa.it.fixture.ClientKind;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
@@ -32,12 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Each verb has the same output and exit code over HTTP as through the actor client. A script runs once in each way on
  * the same cluster, so it must undo what its second run would notice.
  */
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("light")
 final class HttpVerbsIT {
     private Path folder;
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     private interface Script {
         void play(Session session) throws Exception;
@@ -46,7 +45,7 @@ final class HttpVerbsIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        nodes = new HttpNodes(folder, 3, Map.of("raft.verify.interval", 0));
+        nodes = new Nodes(folder, 3, Map.of("raft.verify.interval", 0));
         nodes.startLedByFirst(1, 2, 3); // another leader in the second run of a script would change its output
         awaitCalm();
     }
@@ -184,7 +183,7 @@ final class HttpVerbsIT {
             session.run(0, "member remove node-4");
             session.run(7, "member remove node-1 node-2 node-3");
         });
-        nodes.stop(4);
+        nodes.crash(4);
     }
 
     @Test
@@ -260,8 +259,8 @@ final class HttpVerbsIT {
     void noQuorum() throws Exception {
         new Session(ClientKind.HTTP).run(0, "put before outage");
         awaitCalm();
-        nodes.stop(2);
-        nodes.stop(3);
+        nodes.crash(2);
+        nodes.crash(3);
         try {
             Waiting.await("no leader", () -> new Session(ClientKind.HTTP)
                     .unrecorded("status")
@@ -352,7 +351,7 @@ final class HttpVerbsIT {
     /** The leader is the last, so that a client has to find it. */
     private String endpoints(ClientKind kind) {
         return IntStream.of(3, 2, 1)
-                .mapToObj(number -> kind == ClientKind.HTTP ? nodes.url(number) : nodes.address(number))
+                .mapToObj(number -> nodes.endpoint(kind, number))
                 .collect(Collectors.joining(","));
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.InProcessClient;
 import io.balsa.cli.InProcessClient.Ended;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tools for data folders on the folder of a node that ran, and a node on the folder that they leave. */
-@Tag("long")
 @Tag("light")
 final class OfflineToolsIT {
     private static final String NODE = "node-1";
@@ -28,12 +27,12 @@ final class OfflineToolsIT {
     @TempDir
     private Path folder;
 
-    private HttpNodes nodes;
+    private Nodes nodes;
     private String data;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of());
+        nodes = new Nodes(folder, 1, Map.of());
         data = folder.resolve("node-1/main").toString();
         nodes.start(1);
         nodes.awaitReady(1);
@@ -48,7 +47,7 @@ final class OfflineToolsIT {
     @Test
     void theToolsAgreeWithTheNode() throws Exception {
         assertThat(script("log", "verify", "--data", data).code()).as("in use").isEqualTo(7);
-        nodes.stop(1);
+        nodes.crash(1);
 
         assertThat(text(tool("log", "verify", "--data", data))).contains("torn tail", "none", "intact");
         assertThat(text(tool("log", "dump", "--data", data))).contains("put greeting hello");
@@ -89,7 +88,7 @@ final class OfflineToolsIT {
         nodes.start(1);
         nodes.awaitReady(1);
         Ended greeting = tool("--endpoints", nodes.endpoint(1), "get", "greeting");
-        nodes.stop(1);
+        nodes.crash(1);
         return text(greeting);
     }
 

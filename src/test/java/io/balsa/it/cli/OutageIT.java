@@ -2,8 +2,8 @@ package io.balsa.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell.Result;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The answers of the client while nodes are down. */
-@Tag("long")
 @Tag("light")
 final class OutageIT {
     @TempDir
@@ -22,13 +21,11 @@ final class OutageIT {
 
     @Test
     void reportsWhatWasNotDone() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of())) {
-            nodes.start(1, 2, 3);
-            nodes.awaitReady(1, 2, 3);
+        try (Nodes nodes = Nodes.started(folder, 3, Map.of())) {
             assertThat(nodes.verb("put", "before", "1").code()).isZero();
             int first = nodes.awaitLeader();
 
-            nodes.stop(first);
+            nodes.crash(first);
             assertThat(nodes.verb("put", "after", "2").code()).isZero();
             int second = nodes.awaitLeader();
             assertThat(status(nodes))
@@ -37,7 +34,7 @@ final class OutageIT {
             int last = 1 + 2 + 3 - first - second;
             assertThat(stale(nodes, last, "--max-age", "10s").text()).isEqualTo("1");
 
-            nodes.stop(second);
+            nodes.crash(second);
             assertOnlyStaleReadsAreServed(nodes, last);
 
             nodes.start(first);
@@ -47,7 +44,7 @@ final class OutageIT {
         }
     }
 
-    private static void assertOnlyStaleReadsAreServed(HttpNodes nodes, int alone) {
+    private static void assertOnlyStaleReadsAreServed(Nodes nodes, int alone) {
         assertUnavailable(nodes.verb("--timeout", "1s", "put", "never", "3"));
         assertUnavailable(nodes.verb("--timeout", "1s", "get", "before"));
         assertThat(nodes.verb("get", "before", "--consistency", "stale").text()).isEqualTo("1\n");
@@ -58,13 +55,13 @@ final class OutageIT {
         assertThat(tooOld.err()).contains(" ms old, older than it may be");
     }
 
-    private static String status(HttpNodes nodes) {
+    private static String status(Nodes nodes) {
         Result status = nodes.verb("-o", "json", "status");
         assertThat(status.code()).as(status.err()).isZero();
         return status.text();
     }
 
-    private static Result stale(HttpNodes nodes, int number, String... more) {
+    private static Result stale(Nodes nodes, int number, String... more) {
         List<String> line = new ArrayList<>(List.of("--endpoints", nodes.endpoint(number), "-o", "text"));
         line.addAll(List.of("get", "before", "--consistency", "stale"));
         line.addAll(List.of(more));

@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  * all nodes, applied once, in the order of the acknowledgements. {@code -Dbalsa.crash.rounds=100} runs it long.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
 final class CrashIT {
     private static final int ROUNDS = Integer.getInteger("balsa.crash.rounds", 1);
     private static final int CLIENTS = 10;

@@ -9,6 +9,7 @@ import io.balsa.coordination.Held;
 import io.balsa.it.fixture.CounterClient;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with the default timeout is served through a failover, and a lock with the default time to live survives {@code kill
  * -9} of the leader and its restart.
  */
-@Tag("long")
+@Timing
 final class FailoverIT {
     /** Each picks a node at random. With several, some are likely to lose theirs, and some only the leader. */
     private static final int HTTP_CLIENTS = 4;

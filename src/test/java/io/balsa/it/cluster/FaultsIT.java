@@ -12,6 +12,7 @@ import io.balsa.it.fixture.CounterClients;
 import io.balsa.it.fixture.GarbageBytes;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.time.LocalTime;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What three nodes do and log when one of them is killed or frozen, or when another program sends them messages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Timing
 final class FaultsIT {
     /** Long, so that a transfer of leadership can be told from an election. */
     private static final int ELECTION_MILLIS = 2000;

@@ -9,12 +9,12 @@ import io.balsa.history.Operation.Verdict;
 import io.balsa.it.fixture.ContendingClient;
 import io.balsa.it.fixture.ContendingClients;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,11 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * back. Half of them are actor clients, and half use HTTP. Most of each kind were told of one node only, so that they
  * stay with a leader that stands still. What they were told must fit some order in which one operation was done at a
  * time (linearizability). {@code -Dbalsa.linear.rounds=100} runs it long.
- *
- * <p>In CI, {@code SeedsTest} checks the history of each seed, {@code FaultsIT} freezes a real leader, and {@code
- * VersionsIT} judges what real clients were told.
  */
-@Tag("soak")
+@Timing
 final class LinearizableIT {
     private static final int ROUNDS = Integer.getInteger("balsa.linear.rounds", 1);
     private static final int CLIENTS = 16;

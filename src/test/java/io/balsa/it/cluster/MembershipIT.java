@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Replaces real nodes under load (§6), by way of five and seven members, and kills the leader during a change.
  * {@code -Dbalsa.member.rounds=100} replaces all of them this many times.
  */
-@Tag("long")
 @Tag("light")
 final class MembershipIT {
     private static final int ROUNDS = Integer.getInteger("balsa.member.rounds", 1);

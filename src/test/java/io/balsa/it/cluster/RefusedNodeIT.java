@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A known node that comes back with an empty data folder. */
-@Tag("long")
 @Tag("light")
 final class RefusedNodeIT {
     private static final String NODE = "node-3";

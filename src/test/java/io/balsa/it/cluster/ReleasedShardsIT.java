@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The assertions are in {@code auction.Released}, whose source is in {@code auction.jar}. Outgoing connections can
  * take the ports in the data, so the nodes move to reserved ones.
  */
-@Tag("long")
 final class ReleasedShardsIT {
     private static final List<String> IDS = List.of("node-1", "node-2", "node-3");
 

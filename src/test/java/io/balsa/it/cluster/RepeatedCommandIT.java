@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One pair of session and sequence, sent by programs and by the command line, before and after crashes. */
-@Tag("long")
 @Tag("light")
 final class RepeatedCommandIT {
     private static final int TIMES = 16;

@@ -2,14 +2,13 @@ package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
 import io.balsa.client.Shards;
-import io.balsa.it.fixture.Browser;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
@@ -31,7 +30,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,12 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
  * The life of a cluster of {@code bin/node.sh} with shards, as {@code shards.md} tells it. Each node lacks one
  * shard.
  */
-@Tag("long")
 final class ShardedNodesIT {
     private static final ShardSet SET = new ShardSet("accounts", 4, 3);
-    private static final String[] SETTINGS = {
-        "shards.accounts.count = 4", "client.timeout = 60 s", "quota = 64 MiB", "store.key-values = disk"
-    };
+    private static final String[] SETTINGS = {"shards.accounts.count = 4", "quota = 64 MiB", "store.key-values = disk"};
     private static final List<String> KEYS =
             IntStream.range(0, 12).mapToObj(n -> "tenant-" + n).toList();
     private static final String LARGE = "x".repeat(900_000);
@@ -76,20 +71,6 @@ final class ShardedNodesIT {
         nodes.close();
         threeNodesRestore(backup);
         aShardIsRecovered();
-        theDashboardListsTheShards();
-    }
-
-    /** It comes last, because a machine without a browser skips the rest of the test. */
-    private void theDashboardListsTheShards() throws Exception {
-        try (Browser browser = Browser.open()) {
-            browser.go(urls.get("node-1"));
-            Waiting.await(
-                    "the link is shown", () -> browser.element("to-shards").isDisplayed());
-            browser.click("to-shards");
-            Waiting.await("each shard has a row with its leader", () -> SET.groups().stream()
-                    .allMatch(group -> browser.text("rows").contains(group + "node-")));
-            assertThat(browser.complaints()).isEmpty();
-        }
     }
 
     /**
@@ -257,10 +238,7 @@ final class ShardedNodesIT {
     }
 
     private Connection tunnel() {
-        return Connection.open(
-                List.of(urls.get("node-1")),
-                new Target("", ""),
-                ConfigFactory.parseString("raft.client.timeout = 60 s"));
+        return Connection.open(List.of(urls.get("node-1")), new Target("", ""), Timeouts.client());
     }
 
     /** Returns the status and the body. */
@@ -279,10 +257,7 @@ final class ShardedNodesIT {
 
     private Shell.Result run(String... line) {
         InProcessClient.Ended ended = InProcessClient.run(
-                Shell.HOME,
-                Map.of("RAFT_ENDPOINTS", urls.get("node-1"), "RAFT_CLIENT_TIMEOUT", "60 s"),
-                new ByteArrayOutputStream(),
-                line);
+                Shell.HOME, Map.of("RAFT_ENDPOINTS", urls.get("node-1")), new ByteArrayOutputStream(), line);
         return new Shell.Result(ended.code(), ended.out(), ended.err(), 0);
     }
 

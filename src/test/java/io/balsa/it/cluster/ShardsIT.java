@@ -47,7 +47,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Four real nodes in this JVM with TLS and four shards, so that each node lacks one. */
-@Tag("long")
 @Tag("light")
 final class ShardsIT {
     private static final ShardSet SET = new ShardSet("accounts", 4, 3);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traces of real servers, read as a program would read them. */
-@Tag("long")
 @Tag("light")
 final class TraceIT {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -11,6 +11,7 @@ import io.balsa.it.fixture.CounterClient;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import java.nio.file.Path;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Election timeouts are those of {@code reference.conf}, from 500 ms to 1 s.
  * The test measures, so it needs an idle machine.
  */
-@Tag("long")
 @Tag("soak")
+@Timing
 final class TransferIT {
     private static final int ROUNDS = Integer.getInteger("balsa.transfer.rounds", 20);
     private static final int CLIENTS = 2;

@@ -21,12 +21,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of the last release is upgraded. Then it loses two of three volumes, and the manual brings it back. */
-@Tag("long")
+/** A cluster loses two of three volumes, and the manual brings it back. */
+@Tag("light")
 final class TwoHistoriesIT {
     private static final String SURVIVOR = "node-1";
     private static final List<String> LOST = List.of("node-2", "node-3");
@@ -40,9 +41,35 @@ final class TwoHistoriesIT {
     @AutoClose
     private NodesInTestJvm today;
 
+    @BeforeEach
+    void prepare() throws IOException {
+        nodes = new NodeProcesses(folder);
+        today = new NodesInTestJvm(nodes);
+    }
+
     @Test
     void theSurvivorKeepsItsLogAndIsRecovered() throws Exception {
-        upgradeClusterOfTheLastRelease();
+        today.startAll();
+        writePreciousValue();
+        loseAndRecover("(founded)");
+    }
+
+    @Test
+    @Tag("platform")
+    void soDoesOneFromAReleaseWithoutHistories() throws Exception {
+        upgradeOlderCluster();
+        loseAndRecover("(from an upgrade)");
+    }
+
+    private void writePreciousValue() {
+        try (Connection connection = nodes.connect()) {
+            new KeyValueClient(connection).put("precious", "of the first history");
+        }
+    }
+
+    private void loseAndRecover(String origin) throws Exception {
+        nodes.awaitNewestFormats();
+        nodes.awaitEqualLogs();
         today.stopAll();
         moveAside("unmounted");
 
@@ -50,14 +77,14 @@ final class TwoHistoriesIT {
         today.start(SURVIVOR);
         awaitAlarm(SURVIVOR);
         Shell.Result diagnosis = nodes.verb("diagnose");
-        assertThat(diagnosis.text()).contains("other-history", "(from an upgrade)", "(founded)");
+        assertThat(diagnosis.text()).contains("other-history", origin, "(founded)");
 
         today.stopAll();
         moveAside("second history");
         recoverSurvivor();
         for (String id : LOST) {
             Files.move(folder.resolve("unmounted " + id), nodes.data(id));
-            today.start(id);
+            today.startWith(id, "raft.client.timeout = 5 s");
         }
         awaitAlarm(SURVIVOR);
         awaitAlarm("node-2");
@@ -65,7 +92,7 @@ final class TwoHistoriesIT {
         try (Connection connection = nodes.connect(SURVIVOR)) {
             KeyValueClient client = new KeyValueClient(connection);
             Waiting.served(() -> client.startPut("after", "recover"));
-            assertThat(client.get("precious")).contains("of the release");
+            assertThat(client.get("precious")).contains("of the first history");
         }
         expectNoAnswerFromTheOtherHistory("node-2");
     }
@@ -88,22 +115,17 @@ final class TwoHistoriesIT {
         assertThat(Waiting.join(today.raft(id).admin().status()).leader()).isEmpty();
     }
 
-    private void upgradeClusterOfTheLastRelease() throws Exception {
-        nodes = new NodeProcesses(folder);
-        today = new NodesInTestJvm(nodes);
-        nodes.runFrom(Version.of(Release.last(), folder).home(), Map.of());
+    private void upgradeOlderCluster() throws Exception {
+
+        nodes.runFrom(Version.of(Release.V1_0_0, folder).home(), Map.of());
         nodes.startAll();
-        try (Connection connection = nodes.connect()) {
-            Waiting.served(() -> new KeyValueClient(connection).startPut("precious", "of the release"));
-        }
+        writePreciousValue();
         for (String id : nodes.ids()) {
             nodes.stop(id);
             String leader = today.awaitLeaderAnywhere();
             today.start(id);
             nodes.awaitCaughtUp(id, leader);
         }
-        nodes.awaitNewestFormats();
-        nodes.awaitEqualLogs();
     }
 
     private void moveAside(String name) throws IOException {

@@ -11,6 +11,7 @@ import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Version;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * released ones again, while clients go on: no command fails, nothing acknowledged is lost, and what the clients
  * were told fits some order. All nodes run in this JVM, except the released ones of the platform tier.
  */
-@Tag("long")
+@Timing
 final class VersionsIT {
     private static final int CLIENTS = 4;
 

@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Many programs at once. {@code -Dbalsa.crowd.sessions=10000} and {@code -Dbalsa.crowd.watchers=5000} say how many, and
  * {@code -Dbalsa.crowd.seconds=30} how long the sessions are watched.
  */
-@Tag("long")
 final class CrowdIT {
     private static final int SESSIONS = Integer.getInteger("balsa.crowd.sessions", 200);
     private static final int WATCHERS = Integer.getInteger("balsa.crowd.watchers", 300);

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What ShedLock asks of a lock provider, with two programs. */
-@Tag("long")
 @Tag("light")
 final class ShedLockIT {
     private static final Duration LONG = Duration.ofMinutes(5);

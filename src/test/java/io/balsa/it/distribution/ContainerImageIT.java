@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +41,6 @@ final class ContainerImageIT {
     }
 
     @Test
-    @Tag("long")
     void theImageRunsAHealthyNodeThatStopsInOrder() throws Exception {
         for (String files : instructions("COPY")) {
             String[] fromAndTo = files.split(" ", 2);

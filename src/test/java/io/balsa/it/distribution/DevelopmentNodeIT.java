@@ -6,8 +6,10 @@ import io.balsa.cli.InProcessClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.site.ShownOutput;
+import io.balsa.site.SitePages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/node.sh --dev}: one command starts a node, which says how to use it. */
-@Tag("long")
 final class DevelopmentNodeIT {
     private static final String LAST_LINE = "Ctrl-C stops the node.";
 
@@ -62,8 +64,9 @@ final class DevelopmentNodeIT {
         Waiting.awaitEnd(started);
     }
 
+    /** The smoke test of {@code mvn verify}: it follows the README with the built distribution. */
     @Test
-    void thePrintedCommandsWorkAndTheDataIsKept() throws Exception {
+    void theReadmeAndThePrintedCommandsWorkAndTheDataIsKept() throws Exception {
         Process node = start("first");
         List<String> commands = awaitCommands("first", node);
 
@@ -74,6 +77,8 @@ final class DevelopmentNodeIT {
             Shell.Result result = Shell.run(Shell.archiveOf("client"), "sh", "-c", command);
             assertThat(result.code()).as(command + result.err()).isZero();
         }
+        saveProgramOfReadme();
+        assertProgramPrints("visit 1");
         assertThat(stop(node)).isZero();
         assertThat(said("first")).containsOnlyOnce(LAST_LINE);
 
@@ -81,9 +86,31 @@ final class DevelopmentNodeIT {
         assertThat(InProcessClient.run(home, "get", "greeting").out())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("hello\n");
+        assertProgramPrints("visit 2");
+    }
+
+    private void saveProgramOfReadme() throws IOException {
+        String program = SitePages.block("README.md", "java", 0);
+        assertThat(program).hasLineCount(10);
+        Files.writeString(
+                home.resolve("Hello.java"), program.replace("8051", ports.get(3).toString()));
+        Files.createSymbolicLink(
+                Files.createDirectory(home.resolve("target")).resolve(Shell.HOME.getFileName()), Shell.HOME);
+    }
+
+    private void assertProgramPrints(String line) throws Exception {
+        String timeout = "-Draft.client.timeout=" + Timeouts.client().getString("raft.client.timeout");
+        Shell.Result result = Shell.run(
+                Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 " + timeout),
+                "sh",
+                "-c",
+                "cd \"$0\" && " + SitePages.block("README.md", "sh", 1),
+                home.toString());
+        assertThat(result.text()).as(result.err()).isEqualToIgnoringNewLines(line);
     }
 
     @Test
+    @Tag("long")
     void temporaryDataIsDeletedWhenTheNodeStops() throws Exception {
         Process node = start("node", "--temporary");
         awaitCommands("node", node);
@@ -97,6 +124,7 @@ final class DevelopmentNodeIT {
     }
 
     @Test
+    @Tag("long")
     void aPortInUseEndsWith6() throws Exception {
         try (ServerSocket other = new ServerSocket(ports.get(0), 1, InetAddress.getLoopbackAddress())) {
             Process node = start("node");

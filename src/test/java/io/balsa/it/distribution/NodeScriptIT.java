@@ -25,14 +25,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code bin/node.sh} as a process: the folders that it can be called from, how it ends, and its exit codes. */
-@Tag("long")
 final class NodeScriptIT {
     private static final Path SCRIPT =
             Path.of(System.getProperty("balsa.distribution"), "bin", "node.sh").toAbsolutePath();
@@ -79,9 +77,7 @@ final class NodeScriptIT {
         int port = Ports.free();
         Process process = startNode("unpacked", node, port);
 
-        // Without class archives, the first request loads Artery and Jackson on both sides. That alone takes seconds.
-        Shell.Result put =
-                Shell.run(client.toString(), "--endpoints", "127.0.0.1:" + port, "--timeout", "1m", "put", "k", "v");
+        Shell.Result put = Shell.run(client.toString(), "--endpoints", "127.0.0.1:" + port, "put", "k", "v");
         assertThat(put.code()).as(put.err()).isZero();
         process.destroy();
         assertThat(process.waitFor(10, TimeUnit.SECONDS))

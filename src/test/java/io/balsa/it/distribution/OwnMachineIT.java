@@ -17,13 +17,11 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.PMap;
 
 /** {@code bin/node.sh} runs a machine from a jar in {@code lib/}. The client has the distribution without it. */
-@Tag("long")
 final class OwnMachineIT {
     private static final String NODE = "node-1";
 
@@ -38,8 +36,7 @@ final class OwnMachineIT {
             nodes.set(NODE, "raft.state-machine = " + WorkQueue.class.getName());
             nodes.start(NODE);
             nodes.awaitLeader();
-            Shell.Result added =
-                    nodes.client("--timeout", "1m", "send", "Add", "{\"task\":\"a\",\"timeout\":\"PT1H\"}");
+            Shell.Result added = nodes.client("send", "Add", "{\"task\":\"a\",\"timeout\":\"PT1H\"}");
             assertThat(added.code()).as(added.err()).isZero();
             nodes.kill(NODE);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.it.manual.ExampleFolder;
 import io.balsa.it.manual.PageCommands;
@@ -20,19 +21,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The commands in README and quickstart work as they are printed, except for the ports, in a folder as users have it.
  */
-@Tag("long")
+@Timing
 final class PrintedCommandsIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
     /**
-     * Commands that this test skips: {@link DemoIT}, {@link DevelopmentNodeIT} and {@link ReadmeIT} run them.
+     * Commands that this test skips: {@link DemoIT} and {@link DevelopmentNodeIT} run them.
      */
     private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n");
 

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,7 +143,6 @@ final class StartScriptsIT {
         assertThat(result.err()).contains("is not Java 17 or newer", "1.8.0_402");
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "node.sh,NODE_JAVA_OPTS,-XX:ActiveProcessorCount=1 -XX:MaxRAM=256m,Using G1",

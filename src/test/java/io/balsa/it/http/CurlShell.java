@@ -2,7 +2,7 @@ package io.balsa.it.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Runs the {@code curl} commands of a page. The addresses of the page stand for those of the test's first nodes. */
-record CurlShell(HttpNodes nodes, Path folder) {
+record CurlShell(Nodes nodes, Path folder) {
     /** A stream does not end by itself. It is read up to its first event, or up to the change of the protocol. */
     private static final Pattern START_OF_STREAM = Pattern.compile("(?s)^(HTTP/1.1 101.*?|.*?\ndata:.*?)\n\n");
 

@@ -3,7 +3,7 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.Browser;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.sim.runs.SampleTrace;
 import java.net.URLEncoder;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The dashboard in a browser, with three nodes. */
-@Tag("long")
 final class DashboardIT {
     private static final String EVIL =
             "<script>document.title='evil'</script><img src=x onerror=document.title='evil'>";
@@ -49,12 +48,12 @@ final class DashboardIT {
     private static Path folder;
 
     private static Browser browser;
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
         browser = Browser.open();
-        nodes = new HttpNodes(folder, 3, Map.of("raft.quota", "128 KiB"));
+        nodes = new Nodes(folder, 3, Map.of("raft.quota", "128 KiB"));
         for (int number = 1; number <= 3; number++) {
             nodes.set("raft.http.peers.node-" + number, "127.0.0.1:" + nodes.port(number));
         }
@@ -91,7 +90,7 @@ final class DashboardIT {
         browser.prefer("dark");
         browser.picture("healthy-dark");
 
-        nodes.stop(first);
+        nodes.crash(first);
         long stopped = System.nanoTime();
         awaitSentence("node-" + first + " does not answer.");
         long shown = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stopped);
@@ -125,13 +124,14 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     void withoutAMajorityThePageSaysSoAndItsKeysAreStale() throws Exception {
         put(nodes.awaitLeader(), "kept", "v");
         browser.go(page(1) + "#/keys?prefix=kept");
         Waiting.await("the key is shown", () -> browser.text("rows").contains("kept"));
 
-        nodes.stop(2);
-        nodes.stop(3);
+        nodes.crash(2);
+        nodes.crash(3);
         try {
             awaitSentence("No node leads, and nothing can be written: 1 of 3 answers");
             Waiting.await("the list says why it is stale", () -> browser.text("trouble")
@@ -154,6 +154,7 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     void whatClientsStoreIsShownAsText() throws Exception {
         int leader = nodes.awaitLeader();
         put(leader, EVIL, "<b>v</b>");
@@ -169,6 +170,7 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     void anAlarmIsShownWhileItLasts() throws Exception {
         int leader = nodes.awaitLeader();
         browser.go(page(leader));
@@ -191,6 +193,7 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     void locksAreShownWhileClientsHoldThem() throws Exception {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");
@@ -211,6 +214,7 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     void onAPhoneNothingIsCutOff() throws Exception {
         browser.width(360);
         try {
@@ -229,6 +233,7 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     void theTimeLineIsReachedAndMovedByKeys() throws Exception {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");
@@ -246,6 +251,7 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SAME_THREAD) // the simulator has one for all
     void tracesOfTheSimulatorAreOpenedAndStepped() throws Exception {
         Path sound = folder.resolve("seed.jsonl");
@@ -295,6 +301,7 @@ final class DashboardIT {
     }
 
     @Test
+    @Tag("platform")
     void aTraceIsDroppedAndWhatIsNoneIsRefused() throws Exception {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.Browser;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import java.net.URLEncoder;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The keys, locks and sessions of the dashboard in a browser, with one node that shows nothing without a token. */
-@Tag("long")
+@Tag("platform")
 final class DashboardListsIT {
     private static final String ADMIN = "admin-token-0123456789";
     private static final String READER = "reader-token-0123456789";
@@ -40,7 +40,7 @@ final class DashboardListsIT {
     private static Browser browser;
 
     @AutoClose
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     private static String session;
 
@@ -48,10 +48,8 @@ final class DashboardListsIT {
     static void start() throws Exception {
         browser = Browser.open();
         Path tokens = Files.writeString(folder.resolve("tokens"), "admin al " + ADMIN + "\nread eve " + READER + "\n");
-        nodes = new HttpNodes(
+        nodes = Nodes.started(
                 folder, 1, Map.of("raft.http.token-file", tokens.toString(), "raft.http.protect-reads", "on"));
-        nodes.start(1);
-        nodes.awaitReady(1);
         Waiting.await("expiries are listed", () -> nodes.get(1, "/api/v1/kv", AS_ADMIN)
                 .json()
                 .path("knowsExpiries")

@@ -3,7 +3,7 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.Browser;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import java.net.Socket;
@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The stream of events, read by a browser's EventSource, which never reconnects after an answer other than 200. */
-@Tag("long")
-@Tag("light")
+@Tag("platform")
 final class EventSourceIT {
     private static final int CONNECTING = 0;
     private static final int OPEN = 1;
@@ -27,9 +26,7 @@ final class EventSourceIT {
     @Test
     void aBrowserThatFindsNoSlotComesBack() throws Exception {
         try (Browser browser = Browser.open();
-                HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-event-streams", 1))) {
-            nodes.start(1);
-            nodes.awaitReady(1);
+                Nodes nodes = Nodes.started(folder, 1, Map.of("raft.http.max-event-streams", 1))) {
             // Any document gives the script the node's origin. The dashboard would compete for the slot.
             browser.goWithoutPolicy("http://127.0.0.1:" + nodes.port(1) + "/metrics");
             try (Socket other = RawHttp.send(nodes.port(1), "GET /api/v1/events HTTP/1.0", "", "")) {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.it.fixture.EchoMachine;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
 import io.balsa.it.fixture.LogLines;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.TlsClient;
 import io.balsa.it.fixture.Waiting;
@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with access control, as curl sees it: by token, and by certificate. */
-@Tag("long")
 @Tag("light")
 final class HttpAccessIT {
     private static final String ADMIN = "admin-token-0123456789";
@@ -51,7 +50,7 @@ final class HttpAccessIT {
     private final Map<String, Object> settings = new HashMap<>();
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @BeforeEach
     void writeTokens() throws Exception {
@@ -252,7 +251,7 @@ final class HttpAccessIT {
         settings.put(
                 "raft.tls.password-file",
                 CertificateAuthority.password(file("password")).toString());
-        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
+        nodes = new Nodes(folder.resolve("data"), 1, settings);
         nodes.start(1);
         HttpClient reader = client("urn:balsa:read:eve");
         Waiting.await("it is ready", () -> isReady(reader));
@@ -283,9 +282,7 @@ final class HttpAccessIT {
     }
 
     private void start() throws Exception {
-        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder.resolve("data"), 1, settings);
     }
 
     private void write(String tokens) throws Exception {

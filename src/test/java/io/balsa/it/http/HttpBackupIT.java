@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.LogLines;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.storage.offline.BackupReader;
@@ -27,7 +27,7 @@ final class HttpBackupIT {
 
     @Test
     void aClientThatLeavesCausesNoErrorAndFreesItsSlot() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of());
+        try (Nodes nodes = new Nodes(folder, 1, Map.of());
                 LogLines errors = new LogLines(Level.ERROR)) {
             nodes.start(1);
             nodes.awaitReady(1);
@@ -46,10 +46,11 @@ final class HttpBackupIT {
 
     /** HTTP/1.0, which nginx speaks by default, has no last chunk: only a reset shows that the body is cut. */
     @Test
-    @Tag("long")
     void aDownloadOutlivesTheLeadershipOfItsSourceAndIsResetWhenTheSourceStops() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 2, Map.of())) {
-            nodes.startLedByFirst(1, 2);
+        try (Nodes nodes = new Nodes(folder, 2, Map.of())) {
+            nodes.start(1);
+            nodes.start(2, Map.of("raft.priority", 0, "raft.client.timeout", "10 s")); // it waits for a dead source
+            nodes.awaitReady(1, 2);
             for (int i = 0; i < 20; i++) { // more than the sockets hold
                 nodes.put(1, "/api/v1/kv/k" + i, "v".repeat(500_000));
             }
@@ -65,7 +66,7 @@ final class HttpBackupIT {
                                 .bytes())
                         .isGreaterThan(10_000_000);
 
-                nodes.stop(source);
+                nodes.crash(source);
 
                 assertThatThrownBy(cut.getInputStream()::readAllBytes).isInstanceOf(SocketException.class);
             }

@@ -4,39 +4,32 @@ import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.Group;
+import io.balsa.it.fixture.HttpCaller;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
+import io.balsa.it.fixture.SharedCluster;
 import io.balsa.it.fixture.Waiting;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reads that wait for a change, values that expire, and transactions, each request to another node. */
-@Tag("light")
+@SharedCluster
+@ParameterizedClass
+@EnumSource(Group.class)
 final class HttpChangesIT {
     private static final String KV = "/api/v1/kv/";
     private static final String COMMANDS = "/api/v1/commands";
 
-    @TempDir
-    private static Path folder;
+    private final HttpCaller nodes;
 
-    @AutoClose
-    private static HttpNodes nodes;
-
-    @BeforeAll
-    static void start() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of());
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
-        nodes.awaitNewestFormats();
+    HttpChangesIT(Group group, Nodes shared) {
+        nodes = shared.in(group);
     }
 
     @Test
@@ -179,7 +172,6 @@ final class HttpChangesIT {
 
     /** The session would end after two seconds without the renewals. */
     @Test
-    @Tag("long")
     void aSessionLivesAsLongAsItIsRenewed() throws Exception {
         Answer opened = nodes.post(1, "/api/v1/sessions?ttl=2s", "");
         assertThat(opened.json().get("ttlMs").asLong()).isEqualTo(2000);
@@ -255,7 +247,7 @@ final class HttpChangesIT {
     }
 
     /** Waits for the next change after an answer. */
-    private static CompletableFuture<Answer> await(int node, String key, Answer after) {
+    private CompletableFuture<Answer> await(int node, String key, Answer after) {
         return nodes.sendAsync(node, "GET " + KV + key + "?wait=1m&after=" + index(after), "");
     }
 
@@ -263,7 +255,7 @@ final class HttpChangesIT {
         return Long.parseLong(answer.header("Raft-Index"));
     }
 
-    private static long session(String parameters) throws Exception {
+    private long session(String parameters) throws Exception {
         return nodes.post(1, "/api/v1/sessions" + parameters, "")
                 .json()
                 .get("session")

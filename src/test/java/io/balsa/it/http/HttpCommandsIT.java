@@ -3,7 +3,7 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.example.WorkQueue;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.site.ShownOutput;
 import io.balsa.site.SitePages;
 import java.nio.file.Path;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every block of commands in {@code http-api.md} prints what the page shows after it. */
-@Tag("long") // needs bash and curl
 @Tag("light")
 final class HttpCommandsIT {
     private static final String PAGE = "http-api.md";
@@ -31,7 +30,7 @@ final class HttpCommandsIT {
                 .map(found -> found.group(1))
                 .toList();
         assertThat(blocks).hasSizeGreaterThan(10);
-        try (HttpNodes nodes = new HttpNodes(folder.resolve("data"), 1, Map.of())) {
+        try (Nodes nodes = new Nodes(folder.resolve("data"), 1, Map.of())) {
             start(nodes);
             for (String block : blocks) {
                 String printed = new CurlShell(nodes, folder).run(block);
@@ -42,7 +41,7 @@ final class HttpCommandsIT {
     }
 
     /** Starts the node that the pages about HTTP talk to. */
-    static void start(HttpNodes nodes) throws Exception {
+    static void start(Nodes nodes) throws Exception {
         nodes.set("raft.cluster-id", "shop");
         nodes.set("raft.machines.queue", WorkQueue.class.getName());
         nodes.set("raft.http.courtesy", "on");

@@ -3,7 +3,7 @@ package io.balsa.it.http;
 import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that keep connections open, and others that must still be able to connect. */
-@Tag("long")
 @Tag("light")
 final class HttpConnectionsIT {
     private static final int LIMIT = 12;
@@ -30,7 +29,7 @@ final class HttpConnectionsIT {
     private Path folder;
 
     private final List<Socket> open = new ArrayList<>();
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @BeforeEach
     void start() throws Exception {
@@ -45,9 +44,7 @@ final class HttpConnectionsIT {
                 "1 h",
                 "raft.http.idle-timeout",
                 "1 h");
-        nodes = new HttpNodes(folder, 1, limits);
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, limits);
     }
 
     @AfterEach

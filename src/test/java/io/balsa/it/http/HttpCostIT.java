@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.threads.SharingExecutor;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a write over HTTP costs a node, in figures that do not depend on the speed of the machine. */
-@Tag("long")
 @Tag("light")
 final class HttpCostIT {
     private static final int WRITES = 500;
@@ -36,9 +35,9 @@ final class HttpCostIT {
     @Test
     void aWriteNeedsNoNewThreadAndAllocatesNoMoreThanItDid(@TempDir Path folder) throws Exception {
         Set<Thread> others = Thread.getAllStackTraces().keySet();
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of())) {
-            nodes.start(1);
-            nodes.awaitReady(1);
+        try (Nodes nodes = Nodes.started(folder, 1, Map.of())) {
+            assertThat(nodes.system(1).settings().config().getString("raft.http-dispatcher.executor"))
+                    .isEqualTo(SharingExecutor.class.getName());
             try (Socket socket = RawHttp.send(nodes.port(1))) {
                 write(socket);
                 long[] own = Thread.getAllStackTraces().keySet().stream()
@@ -57,17 +56,6 @@ final class HttpCostIT {
                 assertThat(threads.getTotalStartedThreadCount() - started).isLessThan(WRITES / 2);
                 assertThat(bytes / WRITES).as("bytes for a write").isLessThan(STORED_BYTES * 3 / 2);
             }
-        }
-    }
-
-    @Test
-    void aNodeSharesItsThreads(@TempDir Path folder) throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of())) {
-            nodes.start(1);
-            nodes.awaitReady(1);
-
-            assertThat(nodes.system(1).settings().config().getString("raft.http-dispatcher.executor"))
-                    .isEqualTo(SharingExecutor.class.getName());
         }
     }
 

@@ -4,8 +4,8 @@ import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,13 +22,11 @@ final class HttpCourtesyIT {
     private static Path folder;
 
     @AutoClose
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.http.courtesy", "on", "raft.verify.interval", 0));
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, Map.of("raft.http.courtesy", "on", "raft.verify.interval", 0));
         nodes.awaitNewestFormats();
     }
 

@@ -7,6 +7,7 @@ import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timing;
 import io.balsa.model.FormatLevel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * default limit. {@link HttpOutageIT} has a small crowd in one JVM.
  */
 @Tag("soak")
+@Timing
 final class HttpCrowdIT {
     private static final int DEFAULT_LIMIT = 10_000;
     private static final int WAITING = Integer.getInteger("balsa.http.waiting", 300);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
@@ -32,13 +32,11 @@ final class HttpEventsIT {
     private Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-event-streams", 3, "raft.http.event-buffer", 40));
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, Map.of("raft.http.max-event-streams", 3, "raft.http.event-buffer", 40));
     }
 
     private record Event(String id, String name, JsonNode data) {}
@@ -149,7 +147,7 @@ final class HttpEventsIT {
         try (Reader reader = read("/api/v1/events?lastEventId=x")) {
             assertThat(reader.read().name()).isEqualTo("reset");
 
-            nodes.stop(1);
+            nodes.crash(1);
 
             assertThat(ends(reader)).isTrue();
         }

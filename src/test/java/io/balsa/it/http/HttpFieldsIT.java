@@ -2,8 +2,8 @@ package io.balsa.it.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.it.fixture.EchoMachine;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.site.ApiList;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -33,9 +33,7 @@ final class HttpFieldsIT {
 
     @Test
     void fieldsAreKept() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 3, Map.of("raft.machines.echo", EchoMachine.class.getName()))) {
-            nodes.start(1, 2, 3);
-            nodes.awaitReady(1, 2, 3);
+        try (Nodes nodes = Nodes.started(folder, 3, Map.of("raft.machines.echo", EchoMachine.class.getName()))) {
             nodes.awaitNewestFormats();
 
             note(nodes, "PUT /api/v1/kv/k", "v");
@@ -61,7 +59,7 @@ final class HttpFieldsIT {
         ApiList.compare("http-fields.txt", fields);
     }
 
-    private void noteTypedMachine(HttpNodes nodes) throws Exception {
+    private void noteTypedMachine(Nodes nodes) throws Exception {
         note(nodes, "POST /api/v1/commands/Echo?machine=echo", "{\"numbers\":{\"whole\":1,\"exact\":1}}");
         note(nodes, "POST /api/v1/queries/Count?machine=echo", "");
         note(nodes, "PUT /api/v1/readers/r?machine=echo", "");
@@ -69,7 +67,7 @@ final class HttpFieldsIT {
         note(nodes, "GET /api/v1/readers/r/events?machine=echo", "");
     }
 
-    private void note(HttpNodes nodes, String what, String body) throws Exception {
+    private void note(Nodes nodes, String what, String body) throws Exception {
         AtomicReference<Answer> answer = new AtomicReference<>();
         Waiting.await(what, () -> {
             answer.set(nodes.send(1, what, BodyPublishers.ofString(body), "Content-Type", "application/json"));

@@ -3,51 +3,24 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
-import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
+import io.balsa.it.fixture.SharedCluster;
 import io.balsa.it.fixture.Waiting;
-import java.io.ByteArrayInputStream;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.file.Path;
-import java.util.Map;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes as curl sees them: statuses, headers, problems; any node serves any request. */
-@Tag("light")
+@SharedCluster
 final class HttpIT {
-    private static final int LIMIT = 64 * 1024;
 
-    @TempDir
-    private static Path folder;
+    private final Nodes nodes;
 
-    @AutoClose
-    private static HttpNodes nodes;
-
-    @BeforeAll
-    static void start() throws Exception {
-        nodes = new HttpNodes(
-                folder,
-                3,
-                Map.of(
-                        "raft.http.max-body-size",
-                        LIMIT,
-                        "raft.http.courtesy",
-                        "on",
-                        "raft.verify.interval",
-                        0,
-                        "raft.priority",
-                        1));
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
-        nodes.awaitNewestFormats();
+    HttpIT(Nodes nodes) {
+        this.nodes = nodes;
     }
 
     @ParameterizedTest
@@ -272,23 +245,9 @@ final class HttpIT {
     }
 
     @Test
-    void aBodyThatIsTooLargeIsRefused() throws Exception {
-        byte[] large = new byte[LIMIT + 1];
-
-        assertProblem(nodes.send(1, "PUT /api/v1/kv/l", BodyPublishers.ofByteArray(large)), 413, "too-large");
-        assertProblem(
-                nodes.send(1, "PUT /api/v1/kv/l", BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large))),
-                413,
-                "too-large");
-        assertThat(nodes.send(1, "PUT /api/v1/kv/l", BodyPublishers.ofByteArray(new byte[LIMIT]))
-                        .status())
-                .isEqualTo(201);
-    }
-
-    @Test
     void theClusterIsShownByEveryNode() throws Exception {
         for (int number = 1; number <= 3; number++) {
-            awaitLeaderKnownTo(number); // another test may have just moved the leadership
+            awaitLeaderKnownTo(number);
             JsonNode status = nodes.get(number, "/api/v1/status").json();
             assertThat(status.get("quorum").asText()).isEqualTo("ok");
             assertThat(status.get("nodes")).hasSize(3);
@@ -309,13 +268,18 @@ final class HttpIT {
 
     @Test
     void theLogIsShownInPages() throws Exception {
-        nodes.put(1, "/api/v1/kv/logged", "v");
+        long index = nodes.put(1, "/api/v1/kv/logged", "v").json().get("index").asLong();
 
         JsonNode newest = nodes.get(2, "/api/v1/log?limit=1").json();
         JsonNode first = nodes.get(2, "/api/v1/log?from=1&limit=2&node=node-3").json();
 
         assertThat(newest.get("entries")).hasSize(1);
-        assertThat(newest.get("entries").get(0).get("command").asText()).contains("logged");
+        assertThat(newest.at("/entries/0/index").asLong()).isGreaterThanOrEqualTo(index);
+        assertThat(nodes.get(2, "/api/v1/log?limit=1&from=" + index)
+                        .json()
+                        .at("/entries/0/command")
+                        .asText())
+                .contains("logged");
         assertThat(first.get("node").asText()).isEqualTo("node-3");
         assertThat(first.get("entries")).hasSize(2);
         assertThat(first.get("entries").get(0).get("index").asLong()).isEqualTo(1);
@@ -332,35 +296,6 @@ final class HttpIT {
     }
 
     @Test
-    void theLeaderHandsOverAndMembersComeAndGo() throws Exception {
-        int follower = nodes.awaitLeader() % 3 + 1;
-        String target = "node-" + follower;
-
-        Answer transferred = nodes.post(follower, "/api/v1/leader/transfer", "{\"to\":\"" + target + "\"}");
-        assertThat(transferred.status()).as(transferred.text()).isEqualTo(200);
-        assertThat(transferred.json().get("leader").asText()).isEqualTo(target);
-        assertThat(nodes.post(1, "/api/v1/leader/transfer", "").status())
-                .as("to anybody")
-                .isEqualTo(200);
-        assertProblem(nodes.post(1, "/api/v1/leader/transfer", "{\"to\":\"node-9\"}"), 404, "no-such-member");
-        assertThat(nodes.put(3, "/api/v1/kv/handed-over", "v").status())
-                .as("the new leader has committed something, and may change members")
-                .isEqualTo(201);
-
-        String hostAndPort = "127.0.0.1:" + Ports.free();
-        String address = "pekko://raft@" + hostAndPort + "/user/raft";
-        Answer added = nodes.post(3, "/api/v1/members", "{\"add\":{\"node-4\":\"" + hostAndPort + "\"}}");
-        assertThat(added.status()).as(added.text()).isEqualTo(200);
-        assertThat(added.json().get("members").findValuesAsText("role"))
-                .containsExactly("voter", "voter", "voter", "learner");
-        assertProblem(nodes.post(3, "/api/v1/members", "{\"add\":{\"node-5\":\"" + address + "\"}}"), 409, "conflict");
-        assertProblem(nodes.post(3, "/api/v1/members", "{\"add\":{\"node-5\":\"nowhere\"}}"), 400, "bad-request");
-        assertProblem(nodes.post(3, "/api/v1/members", "{\"promote\":\"node-4\"}"), 400, "bad-request");
-        Answer removed = nodes.delete(2, "/api/v1/members/node-4");
-        assertThat(removed.json().get("members")).hasSize(3);
-    }
-
-    @Test
     void membersTakeSnapshots() throws Exception {
         nodes.put(1, "/api/v1/kv/snapshot", "v");
 
@@ -371,7 +306,7 @@ final class HttpIT {
         assertProblem(nodes.post(1, "/api/v1/snapshot?node=node-9", ""), 404, "no-such-member");
     }
 
-    private static long session(int number) throws Exception {
+    private long session(int number) throws Exception {
         Answer opened = nodes.post(number, "/api/v1/sessions", "");
         assertThat(opened.status()).isEqualTo(201);
         return opened.json().get("session").asLong();

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.balsa.it.fixture.EchoMachine;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class HttpInputsIT {
     private static Path folder;
 
     @AutoClose
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     private static JsonNode document;
     private static long session;
@@ -80,7 +80,7 @@ final class HttpInputsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.http.courtesy", "on"));
+        nodes = new Nodes(folder, 1, Map.of("raft.http.courtesy", "on"));
         nodes.set("raft.machines.1234", EchoMachine.class.getName());
         nodes.start(1);
         nodes.awaitReady(1);

@@ -3,10 +3,11 @@ package io.balsa.it.http;
 import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
+import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpRequest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Requests that are too slow or too large for a node. */
 @Tag("light")
 final class HttpLimitsIT {
+    private static final int LIMIT = 64 * 1024;
     private static final int FAR = 1_000_000;
     private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -32,9 +34,7 @@ final class HttpLimitsIT {
 
     @Test
     void aNodeLimitsRequests() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.http.body-timeout", "1 s"))) {
-            nodes.start(1);
-            nodes.awaitReady(1);
+        try (Nodes nodes = Nodes.started(folder, 1, Map.of("raft.http.body-timeout", "1 s"))) {
 
             assertThat(slowBody(nodes.port(1)))
                     .startsWith("HTTP/1.1 408 ")
@@ -52,12 +52,26 @@ final class HttpLimitsIT {
         }
     }
 
-    /** On two slow cores the answers take about five seconds, which is the default timeout. */
+    @Test
+    void aBodyThatIsTooLargeIsRefused() throws Exception {
+        try (Nodes nodes = Nodes.started(folder, 1, Map.of("raft.http.max-body-size", LIMIT))) {
+            byte[] large = new byte[LIMIT + 1];
+
+            assertProblem(nodes.send(1, "PUT /api/v1/kv/l", BodyPublishers.ofByteArray(large)), 413, "too-large");
+            assertProblem(
+                    nodes.send(
+                            1, "PUT /api/v1/kv/l", BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large))),
+                    413,
+                    "too-large");
+            assertThat(nodes.send(1, "PUT /api/v1/kv/l", BodyPublishers.ofByteArray(new byte[LIMIT]))
+                            .status())
+                    .isEqualTo(201);
+        }
+    }
+
     @Test
     void manyClientsMayFetchALargeValueAtOnce() throws Exception {
-        try (HttpNodes nodes = new HttpNodes(folder, 1, Map.of("raft.client.timeout", "50 s"))) {
-            nodes.start(1);
-            nodes.awaitReady(1);
+        try (Nodes nodes = Nodes.started(folder, 1, Map.of())) {
             assertThat(nodes.put(1, "/api/v1/kv/k", "v".repeat(1_000_000)).status())
                     .isEqualTo(201);
             HttpRequest get = nodes.request(1, "/api/v1/kv/k").build();
@@ -76,9 +90,7 @@ final class HttpLimitsIT {
     void largeBodiesThatArriveSlowlyHaveALimitTogether() throws Exception {
         String large = "v".repeat(40_000);
         Map<String, Object> settings = Map.of("raft.client.max-pending", "64 KiB", "raft.http.body-timeout", "10 m");
-        try (HttpNodes nodes = new HttpNodes(folder, 1, settings)) {
-            nodes.start(1);
-            nodes.awaitReady(1);
+        try (Nodes nodes = Nodes.started(folder, 1, settings)) {
 
             // The refusal of either shows that the other one is counted.
             try (Socket one = beginSlowly(nodes.port(1));
@@ -95,9 +107,7 @@ final class HttpLimitsIT {
     @Test
     void bodiesInChunksCountAsTheyArrive() throws Exception {
         Map<String, Object> settings = Map.of("raft.client.max-pending", "64 KiB", "raft.http.body-timeout", "10 m");
-        try (HttpNodes nodes = new HttpNodes(folder, 1, settings)) {
-            nodes.start(1);
-            nodes.awaitReady(1);
+        try (Nodes nodes = Nodes.started(folder, 1, settings)) {
 
             try (Socket one = beginInChunks(nodes.port(1));
                     Socket other = beginInChunks(nodes.port(1))) {
@@ -130,7 +140,7 @@ final class HttpLimitsIT {
         return socket.getInputStream().available() > 0;
     }
 
-    private static int putInChunks(HttpNodes nodes, int bytes) throws Exception {
+    private static int putInChunks(Nodes nodes, int bytes) throws Exception {
         return nodes.send(
                         1,
                         "PUT /api/v1/kv/k",

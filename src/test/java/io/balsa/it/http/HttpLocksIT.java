@@ -4,42 +4,35 @@ import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.Group;
+import io.balsa.it.fixture.HttpCaller;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
+import io.balsa.it.fixture.SharedCluster;
 import io.balsa.it.fixture.Waiting;
 import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Locks, semaphores and elections, as curl uses them. */
-@Tag("light")
+@SharedCluster
+@ParameterizedClass
+@EnumSource(Group.class)
 final class HttpLocksIT {
     private static final String LOCKS = "/api/v1/locks/";
     private static final String KEY = "Idempotency-Key";
 
-    @TempDir
-    private static Path folder;
+    private final HttpCaller nodes;
 
-    @AutoClose
-    private static HttpNodes nodes;
-
-    @BeforeAll
-    static void start() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of());
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
-        nodes.awaitNewestFormats();
+    HttpLocksIT(Group group, Nodes shared) {
+        nodes = shared.in(group);
     }
 
     @Test
@@ -105,7 +98,12 @@ final class HttpLocksIT {
     void aClientThatGoesAwayLeavesTheQueue() throws Exception {
         fence(nodes.put(1, LOCKS + "left", "a", KEY, key()));
         String[] head = {
-            "PUT " + LOCKS + "left?wait=5m HTTP/1.1", "Host: localhost", "Content-Length: 6", KEY + ": " + key(), "", ""
+            "PUT " + nodes.target(LOCKS) + "left?wait=5m HTTP/1.1",
+            "Host: localhost",
+            "Content-Length: 6",
+            KEY + ": " + key(),
+            "",
+            ""
         };
         try (Socket client = RawHttp.send(nodes.port(2), head)) {
             client.getOutputStream().write("host-b".getBytes(StandardCharsets.US_ASCII));
@@ -234,7 +232,7 @@ final class HttpLocksIT {
         assertProblem(nodes.put(1, LOCKS + "l", "x".repeat(8193), KEY, key()), 400, "bad-request");
     }
 
-    private static void awaitQueue(String name, int length) throws Exception {
+    private void awaitQueue(String name, int length) throws Exception {
         Waiting.await(
                 length + " wait for " + name,
                 () -> nodes.get(1, LOCKS + name).json().get("waitingCount").asInt() == length);
@@ -247,7 +245,7 @@ final class HttpLocksIT {
     }
 
     /** Opens a session and returns its first key. */
-    private static String key() throws Exception {
+    private String key() throws Exception {
         return nodes.post(1, "/api/v1/sessions?ttl=10m", "").json().get("session") + ":1";
     }
 }

@@ -4,8 +4,8 @@ import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,10 +24,10 @@ final class HttpMembersIT {
     private Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     private void start(Map<String, Object> settings) throws Exception {
-        nodes = new HttpNodes(folder, 3, settings);
+        nodes = new Nodes(folder, 3, settings);
         nodes.startLedByFirst(1, 2, 3);
         nodes.awaitNewestFormats();
         assertThat(nodes.put(1, "/api/v1/kv/first", "v").status())
@@ -59,7 +59,6 @@ final class HttpMembersIT {
     }
 
     @Test
-    @Tag("long")
     void aSilentMemberIsNotPromoted() throws Exception {
         start(Map.of("raft.membership.catch-up-timeout", "1 s"));
         Answer added = nodes.post(1, MEMBERS, add(4, ",\"promote\":[\"node-4\"]"));
@@ -74,13 +73,12 @@ final class HttpMembersIT {
     }
 
     @Test
-    @Tag("long")
     void withoutQuorumIsNeededToRiskTheMajority() throws Exception {
-        start(Map.of());
+        start(Map.of("raft.client.timeout", "5 s"));
         int silent = 2;
         int leaving = 3;
-        nodes.stop(silent);
-        Waiting.await("the leader misses node-" + silent, () -> silence(leaving, silent) > 2000);
+        nodes.crash(silent);
+        Waiting.await("the leader misses node-" + silent, () -> silence(leaving, silent) > 6000);
 
         Answer refused = nodes.delete(leaving, MEMBERS + "/node-" + leaving);
         assertProblem(refused, 409, "conflict");

@@ -3,8 +3,8 @@ package io.balsa.it.http;
 import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.util.Map;
@@ -23,13 +23,11 @@ final class HttpOlderNodesIT {
     private static Path folder;
 
     @AutoClose
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.format-level", 2));
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, Map.of("raft.format-level", 2));
     }
 
     @ParameterizedTest

@@ -2,8 +2,8 @@ package io.balsa.it.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.SmallDisk;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The answers of HTTP without a leader, and repeated requests with an {@code Idempotency-Key} after their node has
  * failed.
  */
-@Tag("long")
 @Tag("light")
 final class HttpOutageIT {
     private static final int CROWD = 100;
@@ -33,13 +32,36 @@ final class HttpOutageIT {
     private Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @Test
-    void withoutALeaderRequestsFailAndAreNotDone() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of());
+    void withoutALeaderANodeIsAliveButNotReadyAndDoesNothing() throws Exception {
+        nodes = new Nodes(folder, 3, Map.of("raft.client.timeout", "5 s"));
         nodes.start(1);
         nodes.awaitListening(1);
+
+        assertRequestsFailAndAreNotDone();
+        assertIsReadyOnlyWithALeader();
+    }
+
+    private void assertIsReadyOnlyWithALeader() throws Exception {
+        Answer ready = nodes.get(1, "/ready");
+        assertThat(ready.status()).isEqualTo(503);
+        assertThat(ready.json().get("ready").asBoolean()).isFalse();
+        assertThat(ready.json().get("reasons").get(0).asText()).isEqualTo("no leader is known");
+        assertThat(nodes.get(1, "/health").status()).isEqualTo(503);
+        assertThat(nodes.get(1, "/metrics").status()).isEqualTo(200);
+        assertThat(nodes.get(1, "/req?age=42").status()).as("courtesy is off").isEqualTo(404);
+
+        nodes.start(2);
+        nodes.awaitReady(1, 2);
+        Answer health = nodes.get(1, "/health");
+        assertThat(health.json().get("checks").findValuesAsText("ok")).containsOnly("true");
+        assertThat(health.json().get("checks").findValuesAsText("name"))
+                .containsExactly("leader", "applied", "storage", "replica", "alarms", "progress", "cluster");
+    }
+
+    private void assertRequestsFailAndAreNotDone() throws Exception {
 
         String[] json = {"Content-Type", "application/json"};
         List<CompletableFuture<Answer>> answers = List.of(
@@ -62,9 +84,7 @@ final class HttpOutageIT {
 
     @Test
     void aCrowdThatWaitsAtAFollowerWakesAndOutlivesTheLeader() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of());
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
+        nodes = Nodes.started(folder, 3, Map.of());
         nodes.awaitNewestFormats();
         int follower = nodes.awaitLeader() % 3 + 1;
 
@@ -75,7 +95,7 @@ final class HttpOutageIT {
         int leader = nodes.awaitLeader();
         int survivor = leader % 3 + 1;
         crowd = awaitChange(survivor, second);
-        nodes.stop(leader);
+        nodes.crash(leader);
         put(survivor, "third");
         assertThat(crowd).map(Waiting::join).map(Answer::text).containsOnly("third");
     }
@@ -98,32 +118,8 @@ final class HttpOutageIT {
     }
 
     @Test
-    void aNodeIsAliveWithoutALeaderAndReadyWithOne() throws Exception {
-        nodes = new HttpNodes(folder, 3, Map.of());
-        nodes.start(1);
-        nodes.awaitListening(1);
-
-        Answer ready = nodes.get(1, "/ready");
-        assertThat(ready.status()).isEqualTo(503);
-        assertThat(ready.json().get("ready").asBoolean()).isFalse();
-        assertThat(ready.json().get("reasons").get(0).asText()).isEqualTo("no leader is known");
-        assertThat(nodes.get(1, "/health").status()).isEqualTo(503);
-        assertThat(nodes.get(1, "/metrics").status()).isEqualTo(200);
-        assertThat(nodes.get(1, "/req?age=42").status()).as("courtesy is off").isEqualTo(404);
-
-        nodes.start(2);
-        nodes.awaitReady(1, 2);
-        Answer health = nodes.get(1, "/health");
-        assertThat(health.json().get("checks").findValuesAsText("ok")).containsOnly("true");
-        assertThat(health.json().get("checks").findValuesAsText("name"))
-                .containsExactly("leader", "applied", "storage", "replica", "alarms", "progress", "cluster");
-    }
-
-    @Test
     void aKeyIsHonouredByANodeThatHasComeBack() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of());
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, Map.of());
         long session =
                 nodes.post(1, "/api/v1/sessions", "").json().get("session").asLong();
         String command = "{\"op\":\"incr\",\"key\":\"n\"}";
@@ -132,7 +128,7 @@ final class HttpOutageIT {
                 .containsPattern("raft_commit_seconds_count\\{cluster=\"http\",group=\"main\"} [1-9]")
                 .containsPattern("raft_sync_seconds_count\\{cluster=\"http\",group=\"main\"} [1-9]");
 
-        nodes.stop(1);
+        nodes.crash(1);
         nodes.start(1);
         nodes.awaitReady(1);
         Answer again = nodes.post(1, "/api/v1/commands", command, "Idempotency-Key", session + ":1");
@@ -144,15 +140,13 @@ final class HttpOutageIT {
     @Test
     void aNodeIsAliveAndNotReadyWhileItsDiskIsFull() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"), "4m")) {
-            nodes = new HttpNodes(
+            nodes = Nodes.started(
                     disk.folder(),
                     1,
                     Map.of(
                             "raft.storage.segment-size", "64 KiB",
                             "raft.storage.full-retry-interval", "200 ms",
                             "raft.client.timeout", "2 s"));
-            nodes.start(1);
-            nodes.awaitReady(1);
             disk.fillUpTo(32 * 1024);
             Waiting.await("the node says that it is not ready", () -> {
                 nodes.put(1, "/api/v1/kv/k", "v".repeat(4000));
@@ -166,7 +160,7 @@ final class HttpOutageIT {
                     .contains("raft_storage_full{cluster=\"http\",group=\"main\"} 1.0");
             disk.makeRoom();
             nodes.awaitReady(1);
-            nodes.stop(1);
+            nodes.crash(1);
         }
     }
 
@@ -178,9 +172,7 @@ final class HttpOutageIT {
     void anUnconfirmedCommandWithAKeyIsDoneOnce() throws Exception {
         Map<String, Object> timeouts = Map.of(
                 "raft.client.timeout", "1 s", "raft.election-timeout.min", "3 s", "raft.election-timeout.max", "4 s");
-        nodes = new HttpNodes(folder, 3, timeouts);
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
+        nodes = Nodes.started(folder, 3, timeouts);
         nodes.awaitNewestFormats();
         int leader = nodes.awaitLeader();
         int second = leader % 3 + 1;
@@ -188,8 +180,8 @@ final class HttpOutageIT {
         Answer session = confirmed(() -> nodes.post(leader, "/api/v1/sessions", ""));
         String once = session.json().get("session").asText() + ":1";
         confirmed(() -> nodes.put(leader, "/api/v1/kv/k", "u")); // opens the session for those who bring none
-        nodes.stop(second);
-        nodes.stop(third);
+        nodes.crash(second);
+        nodes.crash(third);
 
         assertBothAreUnknown(leader, once);
         Waiting.await("the leader gives up", () -> {
@@ -260,9 +252,7 @@ final class HttpOutageIT {
     private void single(String key, String value) throws Exception {
         Map<String, Object> settings =
                 Map.of("raft.storage.segment-size", "64 KiB", "raft.snapshot.retain-entries", "1", key, value);
-        nodes = new HttpNodes(folder, 1, settings);
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, settings);
     }
 
     private static void assertUnknown(Answer answer, String code, boolean retryable) throws Exception {

@@ -4,8 +4,8 @@ import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,18 +27,16 @@ final class HttpQuotaIT {
     private Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @BeforeEach
     void start() throws Exception {
         Path tokens = Files.writeString(
                 folder.resolve("tokens"), "admin alice admin-token-0123456789\nwrite bob writer-token-0123456789\n");
-        nodes = new HttpNodes(
+        nodes = Nodes.started(
                 folder,
                 1,
                 Map.of("raft.quota", "64 KiB", "raft.session.max", 30, "raft.http.token-file", tokens.toString()));
-        nodes.start(1);
-        nodes.awaitReady(1);
     }
 
     @Test

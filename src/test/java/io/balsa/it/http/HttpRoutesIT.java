@@ -3,7 +3,8 @@ package io.balsa.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.http.RoutesPage;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.HttpCaller;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.site.SitePages;
 import io.balsa.typed.Command;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends one request that succeeds to every route, and holds {@code http-routes.md} to the answers. The cluster has one
  * voter until the last example, so a busy machine causes no election.
  */
-@Tag("long") // needs bash and curl
 @Tag("light")
 final class HttpRoutesIT {
     private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(3);
@@ -48,7 +48,7 @@ final class HttpRoutesIT {
     private Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     /** Fails on its only command, so that there is one to skip. */
     public static final class Faulty extends TypedMachine<Integer> {
@@ -70,7 +70,7 @@ final class HttpRoutesIT {
     @Test
     void everyRouteAnswersAsThePageShows() throws Exception {
         // A leader gives a transfer up after one election timeout, which a busy machine must not use up.
-        nodes = new HttpNodes(
+        nodes = new Nodes(
                 folder.resolve("data"),
                 1,
                 Map.of(
@@ -173,10 +173,12 @@ final class HttpRoutesIT {
 
     /** The first failure of a machine ends the node. After its restart the node is blocked at that command. */
     private void poisonCommand() throws Exception {
-        Future<HttpNodes.Answer> unanswered = nodes.sendAsync(1, "POST /api/v1/commands/Fail?machine=faulty", "");
-        Waiting.await("the node has failed", () -> nodes.get(1, "/alive").status() != 200);
+        Future<HttpCaller.Answer> unanswered = nodes.sendAsync(1, "POST /api/v1/commands/Fail?machine=faulty", "");
+        assertThat(Waiting.join(nodes.raft(1).whenStopped()))
+                .as("stopped in order")
+                .isFalse();
         unanswered.cancel(true);
-        nodes.stop(1);
+        nodes.crash(1);
         nodes.start(1);
         nodes.awaitListening(1);
         Waiting.await("the alarm", () -> nodes.get(1, "/api/v1/status").text().contains("poison-command"));

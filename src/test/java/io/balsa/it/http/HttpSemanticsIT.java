@@ -3,8 +3,8 @@ package io.balsa.it.http;
 import static io.balsa.it.http.HttpIT.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
@@ -27,13 +27,11 @@ final class HttpSemanticsIT {
     private static Path folder;
 
     @AutoClose
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-body-size", LARGE, "raft.http.max-event-streams", 1));
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, Map.of("raft.http.max-body-size", LARGE, "raft.http.max-event-streams", 1));
     }
 
     /** RFC 9112 §3.2: HTTP/1.1 requires the Host header. HTTP/1.0, which load balancers use, does not have it. */

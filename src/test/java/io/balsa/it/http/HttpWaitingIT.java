@@ -4,8 +4,8 @@ import static io.balsa.it.http.HttpIT.assertProblem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import java.net.Socket;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The connections of requests that wait: how many there may be, and what ends them. */
-@Tag("long")
 @Tag("light")
 final class HttpWaitingIT {
     private static final String HOST = "Host: localhost";
@@ -28,16 +27,14 @@ final class HttpWaitingIT {
     private static Path folder;
 
     @AutoClose
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     /** A read that waits for a change which never comes, up to the value of {@code wait}. */
     private static String unchanged;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.http.max-waiting", 2, "raft.http.idle-timeout", "1 s"));
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder, 1, Map.of("raft.http.max-waiting", 2, "raft.http.idle-timeout", "1 s"));
         nodes.awaitNewestFormats();
         long index = nodes.put(1, "/api/v1/kv/k", "v").json().get("index").asLong();
         unchanged = "/api/v1/kv/k?after=" + index + "&wait=";

@@ -16,7 +16,8 @@ import io.balsa.coordination.Coordination;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.Nodes;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
@@ -60,7 +61,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tunnels of a real node: who may use them for what, and their limits. */
-@Tag("long")
 @Tag("light")
 final class TunnelIT {
     private static final String ADMIN = "admin-token-0123456789";
@@ -72,7 +72,7 @@ final class TunnelIT {
 
     private final Map<String, Object> settings = new HashMap<>();
     private final List<Connection> clients = new ArrayList<>();
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @AfterEach
     void stop() {
@@ -144,9 +144,7 @@ final class TunnelIT {
     void aReaderIsToldOfAClusterWithoutNamedMachines() throws Exception {
         settings.put("raft.format-level", 2);
         settings.put("raft.http.token-file", tokens().toString());
-        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder.resolve("data"), 1, settings);
 
         assertThat(refusalOf(as(READER).machine(CoordinationMachines.KEYS).read(new byte[1])))
                 .isEqualTo(Refusal.UNSUPPORTED);
@@ -216,7 +214,7 @@ final class TunnelIT {
         settings.put(
                 "raft.tls.key-store",
                 ours.issue(folder.resolve("node"), "urn:balsa:node:node-1").toString());
-        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
+        nodes = new Nodes(folder.resolve("data"), 1, settings);
         nodes.start(1);
         Map<String, Object> writer = new HashMap<>(trust);
         writer.put(
@@ -294,7 +292,7 @@ final class TunnelIT {
     void aFloodWaitsForItsTurnAndCostsNoLock() throws Exception {
         settings.putAll(Map.of("raft.client.max-pending", "64 KiB", "raft.max-command-size", "32 KiB"));
         start();
-        Connection flood = open("http", Map.of("raft.client.timeout", "20 s")); // 50 turns, with a pause after each
+        Connection flood = open("http", Map.of());
         try (Coordination shared = Coordination.of(open("http", Map.of()));
                 Held lock = shared.lock("l").acquire(Waiting.LIMIT)) {
             List<Long> indexes = IntStream.range(0, 100).mapToObj(n -> flood.submit(put(30_000))).toList().stream()
@@ -408,9 +406,7 @@ final class TunnelIT {
     }
 
     private void start() throws Exception {
-        nodes = new HttpNodes(folder.resolve("data"), 1, settings);
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder.resolve("data"), 1, settings);
         nodes.awaitNewestFormats();
     }
 
@@ -421,7 +417,7 @@ final class TunnelIT {
     private Connection open(String scheme, Map<String, Object> more) {
         Map<String, Object> own = new HashMap<>(more);
         own.put("raft.client.endpoints", List.of(scheme + "://127.0.0.1:" + nodes.port(1)));
-        clients.add(Connection.open(ConfigFactory.parseMap(own)));
+        clients.add(Connection.open(Timeouts.with(ConfigFactory.parseMap(own))));
         return clients.get(clients.size() - 1);
     }
 

@@ -4,14 +4,13 @@ import static io.balsa.it.fixture.Waiting.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.client.tunnel.Frame;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.RawTunnel;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
@@ -30,12 +29,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever a client sends through a tunnel, a node with a small heap goes on serving the others. */
-@Tag("long")
 final class TunnelLimitsIT {
     private static final byte[] KEY = "large".getBytes(UTF_8);
     private static final byte[] GET = new KvQuery.Get(KEY).encode();
@@ -53,12 +50,12 @@ final class TunnelLimitsIT {
         port = URI.create(nodes.serveHttp("node-1")).getPort();
         nodes.jvm("-Xmx256m");
         nodes.startAll();
-        client = connect(ConfigFactory.empty());
+        client = connect();
         Waiting.served(() -> client.submit(new KvCommand.Put(KEY, new byte[1_000_000]).encode()));
     }
 
-    private static Connection connect(Config settings) {
-        return Connection.open(List.of("http://127.0.0.1:" + port), new Target("", ""), settings);
+    private static Connection connect() {
+        return Connection.open(List.of("http://127.0.0.1:" + port), new Target("", ""), Timeouts.client());
     }
 
     @AfterEach
@@ -122,7 +119,7 @@ final class TunnelLimitsIT {
     /** The answers have 300 MB together, and the timeout of the last read counts from the start of all. */
     @Test
     void aClientGetsThemOneByOne() {
-        try (Connection reader = connect(ConfigFactory.parseString("raft.client.timeout = 1 m"))) {
+        try (Connection reader = connect()) {
             List<CompletionStage<Integer>> reads = Stream.generate(
                             () -> reader.read(GET).thenApply(answer -> answer.reply().length))
                     .limit(300)

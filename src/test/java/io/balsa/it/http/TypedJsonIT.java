@@ -6,8 +6,8 @@ import io.balsa.example.Counter;
 import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.EchoMachine;
-import io.balsa.it.fixture.HttpNodes;
-import io.balsa.it.fixture.HttpNodes.Answer;
+import io.balsa.it.fixture.HttpCaller.Answer;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
@@ -40,12 +40,12 @@ final class TypedJsonIT {
     private static Path folder;
 
     @AutoClose
-    private static HttpNodes nodes;
+    private static Nodes nodes;
 
     /** Each test that changes a state has a machine of its own. */
     @BeforeAll
     static void start() throws Exception {
-        nodes = new HttpNodes(folder, 1, Map.of("raft.state-machine", EchoMachine.class.getName()));
+        nodes = new Nodes(folder, 1, Map.of("raft.state-machine", EchoMachine.class.getName()));
         nodes.set("raft.http.max-waiting", 4);
         nodes.set("raft.machines.bytes", CountingMachine.class.getName());
         nodes.set("raft.machines.counter", Counter.class.getName());

@@ -1,6 +1,7 @@
 package io.balsa.it.longrun;
 
 import io.balsa.history.BrokenPromise;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Version;
 import io.balsa.model.FormatLevel;
 import java.io.IOException;
@@ -45,6 +46,7 @@ final class LongRun {
      *     whether there are shards
      */
     public static void main(String... args) {
+        Timeouts.useShipped(true);
         LongRun run = new LongRun(
                 Duration.ofMinutes(Long.parseLong(args[0])),
                 Long.parseLong(args[1]),

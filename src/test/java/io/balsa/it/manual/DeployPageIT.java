@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,12 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Deploys three nodes with the files and commands of {@code deploy.md}, and goes on with {@code security.md}. Each host
  * is a folder and an address of loopback. The nodes run in this JVM in place of systemd.
  */
-@Tag("long")
 final class DeployPageIT {
     /** These lines need root or another host, or unpack the distribution that the test already has. */
     private static final String LEFT_OUT = "(?m)^(scp|useradd|chown|tar) .*\n|^runuser -u balsa -- ";
 
-    private static final String IN_THIS_JVM = "raft { http.embedded = on, warmup = off, client.timeout = 60s }";
+    private static final String IN_THIS_JVM = "raft { http.embedded = on, warmup = off }";
 
     @TempDir
     private Path folder;

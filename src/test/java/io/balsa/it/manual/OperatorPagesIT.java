@@ -22,12 +22,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages for operators show what their commands print for the three nodes in {@code conf}. */
-@Tag("long")
 final class OperatorPagesIT {
     /** An answer of etcd 3.4, in place of the page's call of etcdctl. */
     private static final String ETCD = """
@@ -134,7 +132,7 @@ final class OperatorPagesIT {
     }
 
     private void start(int number, String settings) {
-        String common = "raft { data-dir = \"../data\", warmup = off, client.timeout = 60s }\n";
+        String common = "raft { data-dir = \"../data\", warmup = off }\n";
         Config config = NodesInTestJvm.config(folder.resolve("conf"), "node-" + number, common + settings);
         nodes.put(number, Raft.start(config, machines.get()));
     }

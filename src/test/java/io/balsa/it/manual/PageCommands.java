@@ -8,7 +8,6 @@ import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.site.ShownOutput;
 import io.balsa.site.SitePages;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,9 +31,6 @@ public record PageCommands(String page, Path folder, Placeholders names) {
     private static final String CERTS = "bin/certs.sh";
     private static final int OUTCOME_UNKNOWN = 4;
 
-    /** Lets a request outlast the elections and pauses of a busy machine. */
-    private static final Map<String, String> PATIENT = Map.of("RAFT_CLIENT_TIMEOUT", "60s");
-
     /** Returns the first block that contains these words, as the page has it. */
     public String block(String words) throws IOException {
         return BLOCK.matcher(SitePages.read(page))
@@ -55,9 +51,9 @@ public record PageCommands(String page, Path folder, Placeholders names) {
         return check(words, run(block(words)));
     }
 
-    /** As {@link #show}, but with the real scripts and their default timeouts. */
+    /** As {@link #show}, but with the real scripts. */
     public String showAsTyped(String words) throws Exception {
-        return check(words, outputOf(words, inBash(names.inTest(block(words)), Map.of())));
+        return check(words, outputOf(words, inBash(names.inTest(block(words)))));
     }
 
     /**
@@ -66,7 +62,7 @@ public record PageCommands(String page, Path folder, Placeholders names) {
      */
     public String showWhen(String words, Predicate<String> situation) throws Exception {
         String line = block(words).strip();
-        return check(words, outputOf(line, until(line, Map.of(), ended -> situation.test(ended.printed()))));
+        return check(words, outputOf(line, until(line, ended -> situation.test(ended.printed()))));
     }
 
     /** Compares this output with that after a block of the page, and returns it. */
@@ -90,14 +86,14 @@ public record PageCommands(String page, Path folder, Placeholders names) {
     /** Repeats a change of the members or the leader after an unknown outcome, as {@code members.md} says. */
     private Ended untilKnown(String line) throws Exception {
         boolean isChange = line.contains(" member ") || line.contains(" leader transfer ");
-        return until(line, PATIENT, ended -> !isChange || ended.code() != OUTCOME_UNKNOWN);
+        return until(line, ended -> !isChange || ended.code() != OUTCOME_UNKNOWN);
     }
 
-    private Ended until(String line, Map<String, String> variables, Predicate<Ended> condition) throws Exception {
+    private Ended until(String line, Predicate<Ended> condition) throws Exception {
         AtomicReference<Ended> last = new AtomicReference<>();
         try {
             Waiting.await("the answer that " + page + " describes for " + line, () -> {
-                last.set(execute(line, variables));
+                last.set(execute(line));
                 return condition.test(last.get());
             });
         } catch (AssertionError never) {
@@ -116,16 +112,15 @@ public record PageCommands(String page, Path folder, Placeholders names) {
         return ended.printed();
     }
 
-    private Ended execute(String line, Map<String, String> variables) throws Exception {
+    private Ended execute(String line) throws Exception {
         Matcher client = CLIENT.matcher(names.inTest(line));
         if (!client.matches()) {
-            return inBash(names.inTest(line), variables);
+            return inBash(names.inTest(line));
         }
         // These two findings are about the machine that runs the test.
         String words =
                 client.group(1).replace("'", "").replaceFirst("^diagnose", "diagnose --except slow-disk,short-of-cpu");
-        InProcessClient.Ended ended =
-                InProcessClient.run(folder, variables, new ByteArrayOutputStream(), words.split(" +", -1));
+        InProcessClient.Ended ended = InProcessClient.run(folder, words.split(" +", -1));
         if (client.group(2) != null) {
             Files.write(folder.resolve(client.group(2)), ended.out());
             return new Ended(ended.code(), ended.err());
@@ -133,9 +128,8 @@ public record PageCommands(String page, Path folder, Placeholders names) {
         return new Ended(ended.code(), new String(ended.out(), UTF_8) + ended.err());
     }
 
-    private Ended inBash(String script, Map<String, String> variables) throws Exception {
-        Map<String, String> all = new HashMap<>(variables);
-        all.putAll(Shell.archiveOf(script.contains("bin/node.sh") ? "node" : "client"));
+    private Ended inBash(String script) throws Exception {
+        Map<String, String> all = new HashMap<>(Shell.archiveOf(script.contains("bin/node.sh") ? "node" : "client"));
         all.put("no_proxy", "*");
         if (script.startsWith(CERTS)) { // it starts keytool four times, and optimizing that is wasted
             all.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");

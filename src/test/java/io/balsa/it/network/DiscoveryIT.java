@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Nodes with the same file and no name in it, each on its own machine. A name is known only from the start of its node
  * on, as in Kubernetes and compose.
  */
-@Tag("long")
 final class DiscoveryIT {
     private static final long LATE_SECONDS = Long.getLong("balsa.discovery.late", 60);
     private static final String WAITS = "does not found a cluster: it waits for ";

@@ -9,6 +9,7 @@ import io.balsa.client.ClusterStatus;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.pekko.Balsa;
 import io.balsa.tls.CertificateAuthority;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code raft.discovery} in programs, and with TLS. */
-@Tag("long")
 @Tag("light")
 final class EmbeddedDiscoveryIT {
     private final CertificateAuthority authority = new CertificateAuthority("cluster");
@@ -45,7 +45,7 @@ final class EmbeddedDiscoveryIT {
         String address = "127.0.0.1:" + threePorts() + "{n}";
         for (int number = 0; number < 3; number++) {
             Config config = withTls("node-" + number).withFallback(discovery(address, 2, true));
-            nodes.add(Raft.start(config, new CountingMachine()));
+            nodes.add(Raft.start(Timeouts.with(config), new CountingMachine()));
         }
         nodes.forEach(FirstAnswer::await);
 

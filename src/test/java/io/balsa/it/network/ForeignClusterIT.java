@@ -8,6 +8,7 @@ import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A node of another cluster runs at an address where two nodes expect a member of their own, and that node expects its
  * own members at their addresses.
  */
-@Tag("long")
 @Tag("light")
 final class ForeignClusterIT {
     private static final String STRANGER = "node-3";
@@ -108,7 +108,7 @@ final class ForeignClusterIT {
                 "peers.node-1", address(1),
                 "peers.node-2", address(2),
                 "peers.node-3", address(3));
-        Raft node = Raft.start(ConfigFactory.parseMap(settings).atKey("raft"), new KeyValueMachine());
+        Raft node = Raft.start(Timeouts.with(ConfigFactory.parseMap(settings).atKey("raft")), new KeyValueMachine());
         nodes.add(node);
         return node;
     }

@@ -7,6 +7,7 @@ import io.balsa.Raft;
 import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import java.io.IOException;
@@ -16,12 +17,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Host names that get their address late, or change it. A hosts file for the JVM takes the place of a name server. */
-@Tag("long")
 final class HostNamesIT {
     /**
      * A node must start although its name has no address yet, as when a machine boots. Later it gets another address,
@@ -72,7 +71,7 @@ final class HostNamesIT {
         String settings = """
                 raft { cluster-id = names, node-id = n1, data-dir = "%s", peers.n1 = "127.0.0.1:%s", warmup = off }
                 """.formatted(folder.resolve("data"), port);
-        try (Raft raft = Raft.start(ConfigFactory.parseString(settings), new KeyValueMachine())) {
+        try (Raft raft = Raft.start(Timeouts.with(ConfigFactory.parseString(settings)), new KeyValueMachine())) {
             Waiting.served(() -> raft.admin().status());
 
             Shell.Result result = Shell.run(

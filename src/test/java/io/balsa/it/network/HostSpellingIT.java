@@ -10,6 +10,7 @@ import io.balsa.client.ConnectionSource;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.Target;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Two nodes that spell each other's hosts differently from how each spells its own. Pekko drops messages whose address
  * does not match letter by letter.
  */
-@Tag("long")
 @Tag("light")
 final class HostSpellingIT {
     @TempDir
@@ -57,7 +57,7 @@ final class HostSpellingIT {
         String typed = "pekko://raft@LOCALHOST:" + port + "/user/raft";
         try (Raft server = node("n1", "localhost:" + port, "localhost:" + Ports.free(), "raft.peers.n2");
                 Connection client =
-                        Connection.open(List.of(typed), new Target("spelling", "main"), ConfigFactory.load())) {
+                        Connection.open(List.of(typed), new Target("spelling", "main"), Timeouts.client())) {
             assertThat(Waiting.served(() -> client.admin().nodes().status(typed))
                             .node())
                     .isEqualTo("n1");
@@ -80,6 +80,6 @@ final class HostSpellingIT {
         settings.put("raft.peers.n1", "pekko://raft@" + first + "/user/raft");
         settings.put("raft.peers.n2", "pekko://raft@" + second + "/user/raft");
         settings.keySet().removeAll(List.of(without));
-        return Raft.start(ConfigFactory.parseMap(settings), new CountingMachine());
+        return Raft.start(Timeouts.with(ConfigFactory.parseMap(settings)), new CountingMachine());
     }
 }

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of {@code members.md} for new addresses, with TLS, which adds the exchange of passes to them. */
-@Tag("long")
 @Tag("light")
 final class MovedNodesIT {
     private static final CertificateAuthority AUTHORITY = new CertificateAuthority("moved");

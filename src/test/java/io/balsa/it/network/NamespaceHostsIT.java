@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Nodes and a client, each on its own machine, connected by host names alone.
  *
- * <p>In CI, {@code ListeningAddressTest} and {@code HostNamesIT} have the rules for names, and the nodes of
- * {@code NatAndProxyIT} have machines of their own.
+ * <p>In CI, {@code ListeningAddressTest} and {@code HostNamesIT} have the rules for names, and the programs of
+ * {@code LockHoldersIT} have hosts of their own.
  */
 @Tag("soak")
 final class NamespaceHostsIT {

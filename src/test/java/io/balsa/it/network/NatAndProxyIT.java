@@ -7,6 +7,7 @@ import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.NamespaceHosts;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>They have the default timeout and time to live. So this holds the promise of {@code client.md} that commands are
  * answered and locks stay when one node fails.
  */
-@Tag("long")
+@Tag("platform")
+@Timing
 final class NatAndProxyIT {
     private static final List<String> NODES = List.of("db1", "db2", "db3");
     private static final String LAPTOP = "laptop";

@@ -9,10 +9,11 @@ import io.balsa.coordination.Coordination;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.Registration;
 import io.balsa.it.fixture.FirstAnswer;
-import io.balsa.it.fixture.HttpNodes;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.NamespaceHosts;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.site.SitePages;
 import java.io.IOException;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client behind nginx, with the lines of {@code client.md}. */
-@Tag("long")
+@Tag("platform")
 final class NginxIT {
     private static final String FRAME = """
             daemon off; master_process off; pid nginx.pid; error_log stderr;
@@ -48,7 +49,7 @@ final class NginxIT {
     private Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @AutoClose
     private JavaPrograms programs;
@@ -57,9 +58,7 @@ final class NginxIT {
     void startNode() throws Exception {
         NamespaceHosts.require("nginx", "-v");
         programs = new JavaPrograms(folder);
-        nodes = new HttpNodes(folder.resolve("data"), 1, Map.of());
-        nodes.start(1);
-        nodes.awaitReady(1);
+        nodes = Nodes.started(folder.resolve("data"), 1, Map.of());
         nodes.awaitNewestFormats();
     }
 
@@ -113,6 +112,7 @@ final class NginxIT {
     }
 
     private Connection open() {
-        return Connection.open(ConfigFactory.parseMap(Map.of("raft.client.endpoints", "http://127.0.0.1:" + port)));
+        return Connection.open(
+                Timeouts.with(ConfigFactory.parseMap(Map.of("raft.client.endpoints", "http://127.0.0.1:" + port))));
     }
 }

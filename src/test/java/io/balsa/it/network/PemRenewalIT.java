@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with files in PEM, laid out as Kubernetes mounts a Secret, takes new ones on both ports without a restart. */
-@Tag("long")
 @Tag("light")
 final class PemRenewalIT {
     private static final String BOTH = "root.crt vault/ca.pem";

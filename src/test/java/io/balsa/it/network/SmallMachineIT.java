@@ -13,6 +13,7 @@ import io.balsa.it.fixture.NamespaceHosts;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.ProcessorLimit;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and time to live. Holds the promise for small machines: all clients are served within a minute, the term stays at 3
  * or less, and after a pause of the leader of 2 s all are served again within 10 s and have kept their locks.
  */
-@Tag("long")
+@Timing
 final class SmallMachineIT {
     private static final int MILLICORES = 500;
     private static final Duration AFTER_START = Duration.ofMinutes(1);

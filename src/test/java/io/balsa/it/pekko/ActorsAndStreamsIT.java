@@ -166,7 +166,6 @@ final class ActorsAndStreamsIT {
 
     /** A source without back-pressure would have read all entries before the snapshot. */
     @Test
-    @Tag("long")
     void aSlowStreamIsToldWhichEntriesASnapshotHasTaken() throws Exception {
         start(1, 1);
         CompletionStage<LogEntry> future = BalsaStreams.entries(balsa, 9000).runWith(Sink.head(), system);
@@ -204,7 +203,6 @@ final class ActorsAndStreamsIT {
 
     /** Each node ends once, so the leader and the node that delivers are among them. */
     @Test
-    @Tag("long")
     void sourceAndSinkGoOnWhenNodesEnd() throws Exception {
         List<ActorSystem<Void>> all = start(3, 4);
         List<Long> seen = new CopyOnWriteArrayList<>();
@@ -228,7 +226,6 @@ final class ActorsAndStreamsIT {
 
     /** Three sources begin at three nodes. The one that is cut off from its peers goes on sending signs of life. */
     @Test
-    @Tag("long")
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void aSourceLeavesANodeThatIsCutOff() throws Exception {
         applications = new PekkoApplications(folder, 3, SETTINGS + "raft.subscription.max = 9");

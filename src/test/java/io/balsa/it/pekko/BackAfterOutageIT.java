@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members with the settings that {@code pekko.md} recommends lose all their leases while the node is paused. */
-@Tag("long")
 @Tag("light")
 final class BackAfterOutageIT {
     private static final EntityTypeKey<String> ACCOUNT = EntityTypeKey.create(String.class, "account");

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stream of entries that runs on while its cluster is set up anew. */
-@Tag("long")
 @Tag("light")
 final class EntriesAfterRestoreIT {
     private static final String SETTINGS = "raft.extension.state-machine = \"io.balsa.it.fixture.CountingMachine\"";

@@ -31,7 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the extension starts and ends with its application. */
-@Tag("long")
 @Tag("light")
 final class ExtensionIT {
     private static final byte[] COMMAND = {1};

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leases on the side of a split that has no majority of the nodes. */
-@Tag("long")
 @Tag("light")
 final class LeaseOutageIT {
     private static final String SETTINGS = """

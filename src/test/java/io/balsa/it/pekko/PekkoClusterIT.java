@@ -11,6 +11,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.example.ShopSystem;
 import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvCommand;
@@ -47,7 +48,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Applications that are members of a Pekko Cluster, with Cluster Sharding, and have nodes of Balsa over TLS. They end
  * one after the other, while the next still runs. {@code -Dbalsa.cluster.rounds=50} is the long run.
  */
-@Tag("long")
 @Tag("light")
 final class PekkoClusterIT {
     private static final EntityTypeKey<Question> KEY = EntityTypeKey.create(Question.class, "place");
@@ -207,7 +207,7 @@ final class PekkoClusterIT {
         own.put("raft.tls.password-file", folder.resolve("password").toString());
         return ConfigFactory.parseMap(own)
                 .withFallback(BOTH)
-                .withFallback(ConfigFactory.load())
+                .withFallback(Timeouts.client())
                 .resolve();
     }
 }

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code and the configuration that the manual shows for Pekko applications. */
-@Tag("long")
 @Tag("light")
 final class PekkoPageIT {
     @TempDir

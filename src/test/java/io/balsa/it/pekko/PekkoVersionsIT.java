@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * src/test/pekko-versions/fetch.sh} has run; with {@code -Dbalsa.pekko-versions=required} it fails instead.
  */
 @Tag("long")
+@Tag("platform")
 final class PekkoVersionsIT {
     private static final String OF_PEKKO = "(pekko|jackson|scala|ssl-config|config|agrona|slf4j-api)-.*";
     private static final String LOG = """

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An application in Scala 3, with the libraries that the POM of {@code balsa-pekko_3} gives it. Skipped until {@code
  * src/test/pekko-versions/fetch.sh} has run; with {@code -Dbalsa.pekko-versions=required} it fails instead.
  */
-@Tag("long")
+@Tag("platform")
 final class Scala3IT {
     private static final Path COMPILER = Path.of("target/pekko-versions/scalac").toAbsolutePath();
     private static final Path MODULE = Path.of("target/pekko_3").toAbsolutePath();

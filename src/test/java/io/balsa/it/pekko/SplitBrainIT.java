@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * split the Raft nodes are split too. In the others both halves reach them and ask at the same time. {@code
  * -Dbalsa.splits.rounds=20} is the long run.
  */
-@Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 @Tag("light")
 final class SplitBrainIT {

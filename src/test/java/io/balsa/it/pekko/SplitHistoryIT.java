@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * several splits, and through outages of the Raft nodes that lose its leases. Each split cuts one member off, and both
  * halves reach the nodes. {@code -Dbalsa.histories.rounds=10} adds histories in a random order.
  */
-@Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 @Tag("light")
 final class SplitHistoryIT {

@@ -47,7 +47,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriber actors and streams when their cluster is away, is upgraded, shuts down or fails. */
-@Tag("long")
 @Tag("light")
 final class SubscriberOutagesIT {
     private static final String MACHINE = "raft.extension.state-machine = \"io.balsa.pekko.Board$Emitting\"";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The library, the test kit, the node and the client run on a JDK for Windows, under {@link Wine}. */
-@Tag("long")
+@Tag("platform")
 final class WindowsIT {
     private static final String HOME = "Program Files (x86)";
     private static final String CLIENT = "\"" + HOME + "\\bin\\client.cmd\" ";

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A Windows in one folder, with the JDK that {@code .ci/run} has fetched. Where Wine does not run that JDK,
+ * A Windows in one folder, with the JDK that {@code .ci/install} has fetched. Where Wine does not run that JDK,
  * tests are skipped; with {@code -Dbalsa.windows=required} they fail instead.
  */
 final class Wine {

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,7 +84,6 @@ final class DamageIT {
     }
 
     @Test
-    @Tag("long")
     void anEntryOfANewerVersionIsLeftToIt() throws Exception {
         ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(segment()));
         int last = lastEntry(log);

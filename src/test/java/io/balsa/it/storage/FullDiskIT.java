@@ -9,6 +9,7 @@ import io.balsa.it.fixture.NodeLog;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.SmallDisk;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -18,15 +19,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes, each with its own small disk. The disk of the preferred leader, a process, is full for a while. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
-@Tag("light")
+@Timing
 final class FullDiskIT {
     private static final String FULL = "node-1";
     private static final int SEGMENT = 64 << 10;

@@ -2,7 +2,8 @@ package io.balsa.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.it.fixture.HttpNodes;
+import io.balsa.it.fixture.HttpCaller;
+import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data folders are removed under running nodes, whose state is on disk. */
-@Tag("long")
 @Tag("light")
 final class LostFolderIT {
     private static final String KEYS = "/api/v1/kv/";
@@ -27,7 +27,7 @@ final class LostFolderIT {
     private Path folder;
 
     @AutoClose
-    private HttpNodes nodes;
+    private Nodes nodes;
 
     @Test
     void theOthersGoOnWithoutTheLeaderAndABackupSavesAllWhenAllAreLost() throws Exception {
@@ -52,7 +52,7 @@ final class LostFolderIT {
         }
         assertThat(nodes.verb("diagnose").text()).contains("folder-lost", "backup save");
         done("backup", "save", folder.resolve("with-leader").toString());
-        nodes.stop(second);
+        nodes.crash(second);
         done(
                 "--timeout",
                 "5s",
@@ -65,9 +65,7 @@ final class LostFolderIT {
     }
 
     private void start() throws Exception {
-        nodes = new HttpNodes(folder.resolve("old"), 3, Map.of("raft.store.key-values", "disk"));
-        nodes.start(1, 2, 3);
-        nodes.awaitReady(1, 2, 3);
+        nodes = Nodes.started(folder.resolve("old"), 3, Map.of("raft.store.key-values", "disk"));
         nodes.awaitNewestFormats();
         done("put", "in-snapshot", "1");
         for (int node = 1; node <= 3; node++) {
@@ -79,7 +77,7 @@ final class LostFolderIT {
 
     private void awaitAlarm(int node) throws Exception {
         Waiting.await("node-" + node + " has the alarm", () -> {
-            HttpNodes.Answer health = nodes.get(node, "/health");
+            HttpCaller.Answer health = nodes.get(node, "/health");
             return health.status() == 503 && health.text().contains("folder-lost");
         });
         assertThat(nodes.get(node, "/ready").status()).isEqualTo(503);
@@ -89,7 +87,7 @@ final class LostFolderIT {
     private void assertRestored(String backup) throws Exception {
         nodes.close();
         Path data = folder.resolve("from-" + backup);
-        nodes = new HttpNodes(data, 1, Map.of("raft.store.key-values", "disk"));
+        nodes = new Nodes(data, 1, Map.of("raft.store.key-values", "disk"));
         String peers = "node-1=" + nodes.endpoint(1);
         String file = folder.resolve(backup).toString();
         done("backup", "restore", file, "--data=" + data, "--node=node-1", "--new-cluster-id=new", "--peers=" + peers);

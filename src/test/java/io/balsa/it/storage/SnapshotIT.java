@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A follower is down while a few keys are written over and over: the log stays short, the follower comes back by a
  * snapshot, and a restart of all finds the same state.
  */
-@Tag("long")
 @Tag("light")
 final class SnapshotIT {
     private static final int KEYS = 100;

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The system calls of nodes while one command at a time is under way, while many are, and while none is. */
-@Tag("long")
 final class SyncOrderIT {
     private static final String UNSYNCED = "node-3";
     private static final int WRITES = 100;

@@ -32,11 +32,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queries of a machine on RocksDB that scan until the test lets them end. */
-@Tag("long")
 final class LongScanIT {
     private static final int KEYS = 100;
     private static final byte[] COUNT = new byte[0];

@@ -11,18 +11,19 @@ import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timeouts;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with its store on disk is saved under load, and restored as another cluster. */
-@Tag("long")
+@Timing
 final class StoreBackupIT {
     /** So much that the leader takes further snapshots during the download. */
     private static final int BULK = 50;
@@ -37,7 +38,7 @@ final class StoreBackupIT {
             old.startInJvm();
             old.addBulk(BULK);
             long acknowledged = old.load().newestIndex();
-            Shell.Result saved = old.nodes().verb("--timeout", "60s", "-o", "json", "backup", "save", file);
+            Shell.Result saved = old.nodes().verb("-o", "json", "backup", "save", file);
             assertThat(saved.code()).as(saved.err()).isZero();
             long last = lastIndexIn(saved.text());
             assertThat(last).isGreaterThanOrEqualTo(acknowledged);
@@ -50,7 +51,7 @@ final class StoreBackupIT {
                     Connection client = Connection.open(
                             nodes.ids().stream().map(nodes::address).toList(),
                             new Target("second", "main"),
-                            ConfigFactory.load())) {
+                            Timeouts.client())) {
                 restored.startAll();
                 Waiting.served(() -> new KeyValueClient(client).startGet("after", Consistency.LINEARIZABLE));
                 old.load().requireStateAt(last, client);

@@ -1,6 +1,7 @@
 package io.balsa.it.store;
 
 import io.balsa.it.fixture.LoopDisk;
+import io.balsa.it.fixture.Timing;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills, power cuts and flipped bits under a {@link CheckedLoad}: no acknowledged write is lost, no wrong value is
  * read, and the replicas agree. While a majority is left, each write is served within the default timeout.
  */
-@Tag("long")
+@Timing
 final class StoreFaultsIT {
     private final Random random = new Random(Long.getLong("balsa.store.seed", 1));
     private final Map<String, LoopDisk> disks = new TreeMap<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.SmallDisk;
+import io.balsa.it.fixture.Timing;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
 import java.io.IOException;
@@ -12,12 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another file takes all the room of a node's disk while the engine writes. */
-@Tag("long")
+@Timing
 final class StoreFullDiskIT {
     /** The only process. It never leads, so the others keep a majority while it waits for room. */
     private static final String FOLLOWER = "node-3";

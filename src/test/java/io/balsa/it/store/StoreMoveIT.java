@@ -11,6 +11,7 @@ import io.balsa.coordination.SharedMap;
 import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and back, and {@code KvOnDiskTest} refuses a heap that is too small.
  */
 @Tag("soak")
+@Timing
 final class StoreMoveIT {
     /** More than the quota of the heap. */
     private static final int BULK = 100;

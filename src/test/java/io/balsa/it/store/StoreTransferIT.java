@@ -3,6 +3,7 @@ package io.balsa.it.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.NodeProcesses;
+import io.balsa.it.fixture.Timing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code SnapshotFilesTest} and {@code SnapshotRetentionTest} stand in, and {@code StoreSeedsTest} crashes both sides.
  */
 @Tag("soak")
+@Timing
 final class StoreTransferIT {
     /** Tables of the bulk have about 4 MiB. All other files are smaller than this. */
     private static final long LARGE = 3 << 20;

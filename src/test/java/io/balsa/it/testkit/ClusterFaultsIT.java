@@ -25,7 +25,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The faults of a {@link TestCluster}. The tests share one cluster, which the extension repairs between them. */
-@Tag("long")
 @Tag("light")
 final class ClusterFaultsIT {
     @RegisterExtension

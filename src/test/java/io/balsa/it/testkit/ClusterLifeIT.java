@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,7 +58,6 @@ final class ClusterLifeIT {
     }
 
     @Test
-    @Tag("long")
     void theFirstCommandMeetsTheNewestVersionAndOlderCodeDoesNotStart() {
         try (TestCluster cluster = TestCluster.start(BankV2::new)) {
             join(TypedClient.of(cluster.leader().raft()).submit(new BankV2.Freeze("ann")));
@@ -89,7 +87,6 @@ final class ClusterLifeIT {
     }
 
     @Test
-    @Tag("long")
     void aWaitEndsWithTheStateOfAllNodes() {
         try (TestCluster cluster = three.timeout(Duration.ofMillis(100)).start()) {
             cluster.nodes().get(0).crash();
@@ -120,7 +117,6 @@ final class ClusterLifeIT {
     }
 
     @Test
-    @Tag("long")
     void nothingIsLeftInAProcessWithoutTestLibraries(@TempDir Path folder) throws Exception {
         Path temporary = Files.createDirectory(folder.resolve("tmp"));
         String libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))

@@ -17,7 +17,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 @Tag("light")
 final class ShardedTestClusterIT {
     /** Fails on every command. */
