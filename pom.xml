@@ -45,8 +45,8 @@
     <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/762e56b</last.release>
     <maven.compiler.release>17</maven.compiler.release>
     <skipTests>false</skipTests>
-    <!-- Whether bin/cds.sh is left out, which prepares the tests with processes. -->
-    <cds.skip>${skipTests}</cds.skip>
+    <!-- Whether bin/cds.sh is left out. It pays off only in the profile all, whose tests start many processes. -->
+    <cds.skip>true</cds.skip>
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.1</pekko.version>
@@ -210,6 +210,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
         </plugin>
@@ -339,13 +344,12 @@
         </property>
       </activation>
       <modules>
-        <module>src/build</module>
+        <module>src</module>
         <module>src/spring/test</module>
         <module>src/test</module>
       </modules>
       <build>
         <plugins>
-          <!-- In the order of the lifecycle. Nothing here edits a source file; mvn spotless:apply is the only fixer. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
@@ -369,35 +373,6 @@
                     <dependencyConvergence/>
                   </rules>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <!-- The format comes first, for all modules at once. The limits are in src/build/pom.xml. -->
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <configuration>
-              <!-- Git takes care of line endings: see .gitattributes. -->
-              <lineEndings>PRESERVE</lineEndings>
-              <java>
-                <includes>
-                  <include>src/*/java/**/*.java</include>
-                  <include>src/spring/test/java/**/*.java</include>
-                </includes>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                  <formatJavadoc>false</formatJavadoc>
-                </palantirJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>
@@ -490,6 +465,13 @@
         <module>src/peers</module>
       </modules>
     </profile>
+    <!-- Adds the long unit tests and the integration tests; see src/test/pom.xml. -->
+    <profile>
+      <id>all</id>
+      <properties>
+        <cds.skip>${skipTests}</cds.skip>
+      </properties>
+    </profile>
     <!-- The tests with processes need a shell and signals. src/test/pom.xml chooses among the others. -->
     <profile>
       <id>windows</id>
@@ -503,7 +485,23 @@
         <skipITs>true</skipITs>
       </properties>
     </profile>
-    <!-- mvn test -Pquick: without the checks of format and limits, and longer tests (see src/test/pom.xml). -->
+    <!--
+      For Eclipse and its language server, which build only inside a module's folder. This also keeps their classes apart
+      from Maven's. JMH's processor is off, because Checkstyle would read the code that it generates there.
+    -->
+    <profile>
+      <id>eclipse</id>
+      <activation>
+        <property>
+          <name>m2e.version</name>
+        </property>
+      </activation>
+      <properties>
+        <build.folder>${project.basedir}/target</build.folder>
+        <m2e.apt.activation>disabled</m2e.apt.activation>
+      </properties>
+    </profile>
+    <!-- Leaves out the checks of format and limits. -->
     <profile>
       <id>quick</id>
       <properties>

@@ -5,7 +5,7 @@ set -eu
 
 home=$(readlink -f "$0")
 home=${home%/bin/*}
-. "$home/bin/tests.sh"
+. "$home/src/build/classes.sh"
 
 if [ "${1:-}" = micro ]; then
     shift

@@ -32,7 +32,7 @@ done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- $all
 
-. "$home/bin/tests.sh"
+. "$home/src/build/classes.sh"
 if [ $# -gt 1 ]; then
     printf '%s\n' "$@" | xargs -n 1 -P 2 "$home/bin/fuzz.sh" "$seconds" || exit 1
     exit 0

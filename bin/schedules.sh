@@ -18,7 +18,7 @@ while [ $# -gt 0 ]; do
     shift 2
 done
 
-. "$home/bin/tests.sh"
+. "$home/src/build/classes.sh"
 case ${1:-} in -*) fail "$1 is no option, or has no number" "bin/schedules.sh --help" ;; esac
 sources=$home/src/test/schedules
 work=$home/target/schedules

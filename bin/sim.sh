@@ -4,7 +4,7 @@ set -eu
 
 home=$(readlink -f "$0")
 home=${home%/bin/*}
-. "$home/bin/tests.sh"
+. "$home/src/build/classes.sh"
 
 terminal=false
 [ ! -t 2 ] || terminal=true

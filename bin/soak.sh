@@ -1,20 +1,21 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
-# Parts: seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak), rounds
-# (long forms of other tests), spring (all applications with both versions of Boot), fuzz, long-run (real processes under
+# Parts: platforms (Wine, other versions of Pekko, Scala 3, Spring Boot 3, proxies, the browser, older releases, and a
+# short fuzzing), seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak),
+# rounds (long forms of other tests), spring (20 rounds with both versions of Boot), fuzz, long-run (real processes under
 # all faults, for LONG_RUN_MINUTES, by default 120 and then 30 with shards, from LONG_RUN_SEED), release (publishes the
 # last commit into a folder, and installs it as users do), kubernetes (needs a cluster and two images:
 # src/test/kubernetes/scenario.sh --help).
 # Without PART all run except kubernetes, which uses the cluster that kubectl points at.
 # The output of each step is in target/soak, and a failure does not end the run.
-# The tests need root, and the programs that .ci/run installs. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
+# The tests need root, and the programs of .ci/install. Exit codes: 0 all has passed, 1 a step has failed, 2 usage.
 set -eu
 
 home=$(readlink -f "$0")
 home=${home%/bin/*}
 cd "$home"
 
-parts='seeds bugs tests rounds spring fuzz long-run release kubernetes'
+parts='platforms seeds bugs tests rounds spring fuzz long-run release kubernetes'
 for part; do
     case " $parts --help -h " in
         *" $part "*) ;;
@@ -24,7 +25,7 @@ for part; do
             exit 2
             ;;
     esac
-    case $part in -*) sed -n '2,10s/^# //p' bin/soak.sh && exit 0 ;; esac
+    case $part in -*) sed -n '2,11s/^# //p' bin/soak.sh && exit 0 ;; esac
 done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- ${parts% kubernetes}
@@ -45,7 +46,7 @@ step() {
 verify() {
     name=$1
     shift
-    step "$name" mvn -B -ntp -Psoak -pl src/test -am -Dspotless.check.skip -Dcheckstyle.skip -DfailIfNoTests=false \
+    step "$name" mvn -B -ntp -Pall,soak,quick -pl src/test -am \
         -Dsurefire.failIfNoSpecifiedTests=false -Dbalsa.browser=required -Dbalsa.namespaces=required \
         -Dbalsa.pekko-versions=required -Dbalsa.loop-devices=required -Dbalsa.windows=required "$@" verify
 }
@@ -64,6 +65,14 @@ longer() {
     esac
 }
 
+platforms() {
+    step install .ci/install build tests platforms
+    verify platforms -Dgroups='platform & !soak'
+    step boot3 mvn -B -ntp -Pall,soak,quick -pl src/spring/test/boot3 -am verify
+    # Other inputs at each commit, and the same ones when a run of one commit is repeated.
+    step short-fuzz env SEED="$(git rev-list --count HEAD)" bin/fuzz.sh 10
+}
+
 seeds() {
     step seeds bin/sim.sh --seeds 5000
     step seeds-lasting bin/sim.sh --seeds 2000 --profile lasting
@@ -72,6 +81,7 @@ seeds() {
     step seeds-locks bin/sim.sh --seeds 1000 --profile locks
     longer EffectSeedsTest simulation.seeds=500
     longer ShardSeedsTest sim.shards=2000
+    longer HttpClientSeedsTest sim.http.seeds=20000
     step schedules bin/schedules.sh --seeds 3000
 }
 
@@ -80,9 +90,8 @@ bugs() {
 }
 
 tests() {
-    step pekko-versions src/test/pekko-versions/fetch.sh
+    step install .ci/install build tests platforms
     verify tests -Dgroups=soak
-    longer WindowsIT
 }
 
 rounds() {
@@ -117,9 +126,8 @@ rounds() {
 }
 
 spring() {
-    step spring mvn -B -ntp -b singlethreaded -Pall -pl src/spring/test/boot3,src/spring/test/boot4 -am \
-        -Dspotless.check.skip -Dcheckstyle.skip -Djacoco.skip -Dtest=none -Dit.test='*IT' \
-        -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dbalsa.spring.rounds=20 verify
+    step spring mvn -B -ntp -b singlethreaded -Pall,soak,quick -pl src/spring/test/boot3,src/spring/test/boot4 -am \
+        -Dbalsa.spring.rounds=20 verify
 }
 
 fuzz() {

@@ -28,7 +28,7 @@
         <exclude>sim.sh</exclude>
         <exclude>site.sh</exclude>
         <exclude>soak.sh</exclude>
-        <exclude>tests.sh</exclude>
+        <exclude>test.sh</exclude>
       </excludes>
       <fileMode>0755</fileMode>
     </fileSet>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints what the tests of the last mvn verify -Pall have cost: for each package, and for the dearest classes.
+"""Prints what the tests of the last .ci/run have cost: for each package, and for the dearest classes.
 
     src/test/costs.py [CLASSES]
 
@@ -37,7 +37,7 @@ def main():
         sys.exit(__doc__)
     rows = [line.removeprefix("io.balsa.").split() for file in FOLDER.glob("*.txt") for line in file.read_text().splitlines()]
     if not rows:
-        sys.exit(f"costs: nothing is recorded in {FOLDER}; run mvn verify -Pall")
+        sys.exit(f"costs: nothing is recorded in {FOLDER}; run .ci/run")
     table("class", summed(rows, lambda name: name), int(sys.argv[1]) if sys.argv[1:] else 40)
     table("package", summed(rows, package), None)
     table("kind", summed(rows, lambda name: "it" if name.startswith("it.") else "other"), None)

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Counts the tests that the last mvn verify -Pall has executed, and names the classes in which some were skipped.
+"""Counts the tests that the last .ci/run has executed, and names the classes in which some were skipped.
 
-Ends with 1 if a module has executed none, or if no test has run for a "Tested by" of decisions.md.
+Ends with 1 if a module has executed none, or if no test has run for a "Tested by" of decisions.md, unless
+bin/soak.sh platforms runs its test.
 """
 import collections
 import pathlib
@@ -10,7 +11,7 @@ import sys
 import xml.etree.ElementTree as xml
 
 HOME = pathlib.Path(__file__).resolve().parents[2]
-MODULES = ["tests", "balsa-spring-tests-boot3", "balsa-spring-tests-boot4"]
+MODULES = ["tests", "balsa-spring-tests-boot4"]
 
 
 def cases(module):
@@ -20,12 +21,20 @@ def cases(module):
             yield case.get("classname").split(".")[-1].split("$")[0], case.find("skipped") is None
 
 
+def is_of_platforms(name):
+    """Returns whether the platform tier runs this class."""
+    for source in (HOME / "src/test/java").rglob(f"{name}.java"):
+        tags = re.findall(r'^@Tag\("(\w+)"\)', source.read_text(), re.M)
+        return "platform" in tags and "soak" not in tags
+    return False
+
+
 def untested(executed):
     """Yields the rules none of whose tests has run."""
     text = (HOME / "src/site/markdown/decisions.md").read_text()
     rules = re.findall(r"Tested by:.*?(?=\n\n|\n- |\Z)", text, re.S) or sys.exit("decisions.md has no Tested by")
     for rule in rules:
-        if not any(executed[name] for name in re.findall(r"`(\w+(?:Test|IT))\b", rule)):
+        if not any(executed[name] or is_of_platforms(name) for name in re.findall(r"`(\w+(?:Test|IT))\b", rule)):
             yield " ".join(rule.split())
 
 
@@ -36,7 +45,7 @@ def main():
         executed.update(name for name, ran in found if ran)
         skipped.update(name for name, ran in found if not ran)
         if not any(ran for _, ran in found):
-            faults.append(f"no test has run in target/{module}; run mvn verify -Pall")
+            faults.append(f"no test has run in target/{module}; run .ci/run")
     print(f"{sum(executed.values())} tests executed in {len(executed)} classes")
     for name, count in sorted(skipped.items()):
         print(f"skipped: {count} in {name}")

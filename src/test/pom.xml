@@ -28,17 +28,18 @@
     <!-- Of single tests; the limits stand in junit-platform.properties. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
     <!--
-      Tags of tests that do not run here. "long" ones run in .ci/run, by -Pall; "soak" ones in bin/soak.sh; "slow" ones not
-      in -Pquick. Jazzer's tests change all classes that a JVM loads after them, so bin/fuzz.sh runs them alone.
+      Tags of tests that do not run here: "long" ones run in .ci/run, and "platform" and "soak" ones in bin/soak.sh.
+      Jazzer's tests change all classes that a JVM loads after them, so bin/fuzz.sh runs them alone.
     -->
-    <excludedGroups>jazzer,soak,long</excludedGroups>
+    <excludedGroups>jazzer,soak,platform,long</excludedGroups>
+    <!-- The smoke test of the built node. -->
+    <integration.tests>DevelopmentNodeIT</integration.tests>
     <!-- Whether so many seeds run that every rare event must happen. See Seeds. -->
     <sim.many>false</sim.many>
     <!-- The folder for what each class of tests costs, which src/test/costs.py prints. Empty: nothing is recorded. -->
     <balsa.costs/>
     <failIfNoTests>true</failIfNoTests>
     <coverage.minimum>0.945</coverage.minimum>
-    <coverage.phase>verify</coverage.phase>
     <!-- With the quick compiler alone, a JVM would have only 48 MB for compiled code. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m
       -XX:-OmitStackTraceInFastThrow -Djava.net.preferIPv4Stack=true</test.jvm>
@@ -240,6 +241,25 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- The class path for bin/test.sh. -->
+          <execution>
+            <id>libraries</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <excludeGroupIds>io.balsa</excludeGroupIds>
+              <outputFile>${project.build.directory}/libraries</outputFile>
+              <regenerateFile>true</regenerateFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -298,7 +318,7 @@
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
           <argLine>@{argLine} ${test.jvm} -XX:TieredStopAtLevel=1</argLine>
           <includes>
-            <include>io/balsa/it/**/*IT.java</include>
+            <include>io/balsa/it/**/${integration.tests}.java</include>
           </includes>
           <!-- These tests keep both cores busy with starting nodes. With a third JVM, clients and leaders time out. -->
           <forkCount>${failsafe.forks}</forkCount>
@@ -327,35 +347,17 @@
   </build>
 
   <profiles>
-    <!-- With mvn test: everything that takes a moment. -->
-    <profile>
-      <id>quick</id>
-      <properties>
-        <excludedGroups>jazzer,soak,long,slow</excludedGroups>
-      </properties>
-    </profile>
     <profile>
       <id>lint</id>
       <properties>
         <linter.of.tests>${linter} -XepExcludedPaths:.*/generated-test-sources/.*</linter.of.tests>
       </properties>
     </profile>
-    <!-- For bin/soak.sh: any test may run, and one JVM of tests at a time has the machine. -->
-    <profile>
-      <id>soak</id>
-      <properties>
-        <excludedGroups>jazzer</excludedGroups>
-        <failsafe.forks>1</failsafe.forks>
-        <surefire.compiler/>
-        <surefire.timeout>14400</surefire.timeout>
-        <failsafe.timeout>28800</failsafe.timeout>
-        <test.timeouts>disabled</test.timeouts>
-      </properties>
-    </profile>
     <profile>
       <id>all</id>
       <properties>
-        <excludedGroups>jazzer,soak</excludedGroups>
+        <excludedGroups>jazzer,soak,platform</excludedGroups>
+        <integration.tests>*IT</integration.tests>
         <sim.many>true</sim.many>
         <balsa.costs>${build.folder}/tests/costs</balsa.costs>
         <!-- So many seeds need the better compiler. It takes what has run ten times as often, and inlines less. -->
@@ -400,7 +402,8 @@
             <executions>
               <execution>
                 <id>coverage</id>
-                <phase>${coverage.phase}</phase>
+                <!-- .ci/run calls it when all tests have run. -->
+                <phase>none</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
@@ -441,11 +444,25 @@
         </plugins>
       </build>
     </profile>
-    <!-- With -Pall, for .ci/run: leaves the seeds to .ci/beside. So the script checks the coverage, when both have ended. -->
+    <!-- With -Pall, for bin/soak.sh and bin/test.sh: any test may be chosen, and only one JVM runs integration tests. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <excludedGroups>jazzer</excludedGroups>
+        <failIfNoTests>false</failIfNoTests>
+        <sim.many>false</sim.many>
+        <jacoco.skip>true</jacoco.skip>
+        <failsafe.forks>1</failsafe.forks>
+        <surefire.compiler/>
+        <surefire.timeout>14400</surefire.timeout>
+        <failsafe.timeout>28800</failsafe.timeout>
+        <test.timeouts>disabled</test.timeouts>
+      </properties>
+    </profile>
+    <!-- With -Pall, for .ci/run: leaves the seeds to .ci/beside, and the timing tests to a later step of the script. -->
     <profile>
       <id>ci</id>
       <properties>
-        <coverage.phase>none</coverage.phase>
         <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
       </properties>
       <build>
@@ -466,7 +483,20 @@
               <execution>
                 <id>processes</id>
                 <configuration>
-                  <excludedGroups>${excludedGroups},light</excludedGroups>
+                  <excludedGroups>${excludedGroups},light,shared,timing</excludedGroups>
+                </configuration>
+              </execution>
+              <!-- In one JVM, so that their cluster starts once and runs beside no other test. -->
+              <execution>
+                <id>shared</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>shared</groups>
+                  <forkCount>1</forkCount>
+                  <summaryFile>${project.build.directory}/failsafe-reports/shared-summary.xml</summaryFile>
                 </configuration>
               </execution>
               <!-- Each uses about a quarter of a core, so four take from a fifth what one test with three nodes does. -->

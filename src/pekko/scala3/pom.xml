@@ -90,13 +90,12 @@
   <profiles>
     <!-- The libraries of an application, for Scala3IT. -->
     <profile>
-      <id>all</id>
+      <id>soak</id>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>libraries</id>

@@ -169,10 +169,13 @@
 
   <profiles>
     <profile>
-      <id>all</id>
+      <id>soak</id>
       <modules>
         <module>boot3</module>
       </modules>
+    </profile>
+    <profile>
+      <id>all</id>
       <properties>
         <excludedGroups/>
       </properties>

@@ -16,23 +16,4 @@
   <properties>
     <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
   </properties>
-
-  <build>
-    <pluginManagement>
-      <plugins>
-        <!-- These start whole applications, and the module for Boot 4 runs them. bin/soak.sh runs them in both. -->
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <configuration>
-            <excludes>
-              <exclude>**/it/*IT.java</exclude>
-              <exclude>**/LifeCycleIT.java</exclude>
-              <exclude>**/*$*</exclude>
-            </excludes>
-          </configuration>
-        </plugin>
-      </plugins>
-    </pluginManagement>
-  </build>
 </project>

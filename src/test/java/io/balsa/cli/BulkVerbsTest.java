@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The verbs {@code export}, {@code import} and {@code del --prefix}. */
+@Tag("long")
 final class BulkVerbsTest {
     private static final String EXPORT = """
             {"balsaExport":1,"entries":[

@@ -9,12 +9,14 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.lock.LockCommand;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The verbs for transactions, changes, locks and elections, except those that need sessions: {@code LockVerbIT}. */
+@Tag("long")
 final class CoordinationVerbsTest {
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final ClientProcess clientProcess = new ClientProcess(cluster);

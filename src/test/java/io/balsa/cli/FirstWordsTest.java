@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.ClientProcess.Result;
 import io.balsa.measure.ProgramInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Command lines of new users, who expect what other programs accept. */
+@Tag("long")
 final class FirstWordsTest {
     private final ClientProcess clientProcess = new ClientProcess(new InMemoryCluster());
 

@@ -24,10 +24,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The verbs for the data folder of a stopped node. */
+@Tag("long")
 final class LogToolsTest {
     private static final NodeId NODE = NodeId.of("n1");
     private static final StorageOptions OPTIONS =

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.ClientProcess.Result;
 import io.balsa.kv.KvCommand;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 final class LogVerbsTest {
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final ClientProcess clientProcess = new ClientProcess(cluster);

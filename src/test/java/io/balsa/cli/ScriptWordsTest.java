@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script stores the value that its writer meant, or ends with the place of the word. */
+@Tag("long")
 final class ScriptWordsTest {
     private static final List<String> PIECES = List.of(
             "a", "n", "0", " ", "\t", "\n", "\r", "'", "\"", "\\", "$", "#", "{", "[", "=", "/", "\u001b", "é", "😀");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dsim.http.seeds=N} runs N seeds, and {@code -Dsim.http.seed=N} only that one.
  */
-@Tag("slow")
+@Tag("long")
 final class HttpClientSeedsTest {
     @Test
     void commandsSucceedSoonAfterTheClusterCanServe() {
@@ -31,7 +31,7 @@ final class HttpClientSeedsTest {
             }
         }
         if (!failed.isEmpty()) {
-            String repeat = "-Dtest=HttpClientSeedsTest -Dsim.http.seed=" + failed.get(0);
+            String repeat = "bin/test.sh HttpClientSeedsTest -Dsim.http.seed=" + failed.get(0);
             throw new AssertionError(
                     failed.size() + " of " + seeds.length + " seeds fail; repeat the first with " + repeat, first);
         }

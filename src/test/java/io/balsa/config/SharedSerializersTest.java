@@ -18,6 +18,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Jackson's serializers in an application's actor system are strict for Balsa's messages, and unchanged for its own.
  * The parameters are the ids of these serializers.
  */
+@Tag("long")
 final class SharedSerializersTest {
     private static final int CBOR = 33;
     private static final String JACKSON = "pekko.serialization.jackson";

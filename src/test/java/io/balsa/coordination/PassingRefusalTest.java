@@ -13,11 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A proxy or a node refuses the client for a while. What is meant to last goes on, or the program is told. */
+@Tag("long")
 final class PassingRefusalTest extends TwoPrograms {
     @ParameterizedTest
     @EnumSource(names = {"DENIED", "FOREIGN"})

@@ -12,10 +12,12 @@ import io.balsa.testkit.TestClusterExtension;
 import io.balsa.testkit.TestNode;
 import io.balsa.typed.TypedClient;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The tests of the bank in a cluster, on the page about testing. */
+@Tag("long")
 final class BankClusterTest {
     // begin cluster
     @RegisterExtension

@@ -9,10 +9,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulated upgrade that the page about testing shows. */
-@Tag("slow")
+@Tag("long")
 final class BankUpgradeTest {
     @Test
-    @Tag("long")
     void theSecondVersionCanReplaceTheFirst() {
         // begin upgrade
         Simulation.Report report = Simulation.of(BankV2::new)

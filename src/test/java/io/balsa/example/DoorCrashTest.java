@@ -11,12 +11,14 @@ import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestClusterExtension;
 import io.balsa.testkit.TestNode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes with the lock of the tutorial. An owner and two leaders stop suddenly. */
 @Timeout(120)
+@Tag("long")
 final class DoorCrashTest {
     @RegisterExtension
     final TestClusterExtension doors = TestClusterExtension.of(DoorMachine::new);

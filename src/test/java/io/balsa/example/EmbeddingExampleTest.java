@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The programs of the page about embedding. They do the same on a node, a connection and a named machine. */
 @Timeout(120)
+@Tag("long")
 final class EmbeddingExampleTest {
     @RegisterExtension
     static final TestClusterExtension NODE = TestClusterExtension.of(TestCluster.of(EmbeddingExampleTest::machines)

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checker accepts linearizable histories and rejects others. */
-@Tag("slow")
+@Tag("long")
 final class LinearizabilityTest {
     private final List<Operation> history = new ArrayList<>();
 

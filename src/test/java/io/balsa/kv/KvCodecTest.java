@@ -10,9 +10,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Encodes and decodes commands, queries and replies. */
+@Tag("long")
 final class KvCodecTest {
     private static final byte PUT = 1;
     private static final byte TRANSACTION = 7;

@@ -9,10 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies random commands of a few sessions to the machine and to a simple model, and compares them after each one. */
+@Tag("long")
 final class LockModelTest {
     private final LockHarness locks = new LockHarness();
     private final LockModel model = new LockModel();

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that snapshots have the whole state and nothing else, and that damaged ones are refused. */
+@Tag("long")
 final class LockSnapshotTest {
     private final LockHarness locks = new LockHarness();
 
-    @Tag("long")
     @Test
     void aMillionNamesThatAreFreeAgainTakeNoSpace() throws Exception {
         int size = locks.snapshot().length;

@@ -46,12 +46,10 @@ import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Commands and queries as messages, in an application that is a client of a key-value store with a named machine. */
-@Tag("slow")
 final class MachineActorTest {
     @RegisterExtension
     static final TestClusterExtension NODE = TestClusterExtension.of(

@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A node refuses to start in an application's actor system in which it could receive no messages, or would accept
  * messages of unknown nodes.
  */
+@Tag("long")
 final class ActorSystemTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String INCLUDE = "include \"balsa-pekko\"";

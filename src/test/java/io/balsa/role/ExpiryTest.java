@@ -17,6 +17,7 @@ import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Something in the state machine expires at the first entry whose time has reached its expiry. When no client writes,
  * the leader appends an empty entry for it.
  */
+@Tag("long")
 final class ExpiryTest {
     /** Log time in ms. It begins with 0 when the first leader is elected. */
     private static final int EXPIRY = 200;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Servers of {@code raft.discovery} start in any order, while the network splits and processes and disks fail. All
  * checks of the simulator run, and find a second cluster by its leader or by its first commit.
  */
+@Tag("long")
 final class DiscoverySeedsTest {
     private static final NetworkConditions LOSSY = new NetworkConditions(
             0.05, 0.02, Duration.ofMillis(1), Duration.ofMillis(20), 0.01, Duration.ofMillis(300));

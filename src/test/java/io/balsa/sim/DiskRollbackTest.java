@@ -11,12 +11,14 @@ import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.disk.SimDisk;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A server whose disk is set back to an image of an earlier moment, as with a restored virtual machine. Raft assumes
  * that this does not happen, so no seed has this fault.
  */
+@Tag("long")
 final class DiskRollbackTest {
     private static final Duration A_WHILE = Duration.ofSeconds(2);
 

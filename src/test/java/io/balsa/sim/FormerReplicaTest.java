@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What becomes of a folder that its shard has left. If the two other replicas were set back to old copies, it
  * may have the only copy of acknowledged commands, although it cannot prove that.
  */
-@Tag("slow")
+@Tag("long")
 final class FormerReplicaTest {
     private static final ShardSet SET = new ShardSet("accounts", 1, 3);
     private static final String SHARD = SET.group(0);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Some seeds with faults that last, and with excess load. {@code bin/sim.sh --profile lasting} runs more of them. */
-@Tag("slow")
+@Tag("long")
 final class LastingSeedsTest {
     private static final int SEEDS = 16;
 

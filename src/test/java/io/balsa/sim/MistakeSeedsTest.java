@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Some seeds with an operator who errs. {@code bin/sim.sh --profile mistakes} runs more of them. */
-@Tag("slow")
+@Tag("long")
 final class MistakeSeedsTest {
 
     @Test

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
  * The odd half of the {@link Seeds} that run in every build. {@code bin/sim.sh} runs more of them, or one of them
  * again.
  */
-@Tag("slow")
 final class SeedsTest {
     @Test
     void noOddSeedBreaksAPromise() {

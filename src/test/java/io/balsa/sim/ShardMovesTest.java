@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * Moves of shards, one situation at a time. The cluster itself checks that no node deletes the folder of a
  * voter.
  */
-@Tag("slow")
+@Tag("long")
 final class ShardMovesTest {
     private static final ShardSet SET = new ShardSet("accounts", 3, 3);
     private static final String FIRST = SET.group(0);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The servers get the next version of a state machine, one by one. */
+@Tag("long")
 final class VersionSeedsTest {
     private static final Command<Boolean> PAY = new Bank.Transfer("ann", "bob", 1);
     private static final Command<Void> FREEZE = new BankV2.Freeze("ann");
@@ -27,7 +28,6 @@ final class VersionSeedsTest {
     private PatientClient client;
 
     @Test
-    @Tag("long")
     void allServersChangeAtOneIndexWhenTheLastOneCan() {
         Incident.forSeeds(4, seed -> {
             start(seed, seed % 4 == 0 ? 5 : 3);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The first Java example of each page compiles as it stands, in a project that has the classes of the tutorial. */
-@Tag("slow")
+@Tag("long")
 final class FirstExamplesTest {
     /** {@code SpringPageTest} has Spring on its class path, and {@code ModulePathIT} has a module path. */
     private static final Set<String> COMPILED_ELSEWHERE = Set.of("spring.md", "platforms.md");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs a scripted sequence of operations and lets the server crash at each disk operation. All acknowledged entries
  * exist after the restart, and also after a power cut right after that.
  */
+@Tag("long")
 final class CrashTest {
 
     @ParameterizedTest

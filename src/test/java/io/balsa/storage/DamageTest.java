@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Changes every byte of every file, one at a time. Damage to data that was known to be synced is refused with file and
  * offset; other damage is cut off with a warning. No damage stays unnoticed.
  */
+@Tag("long")
 final class DamageTest {
     private static final String FIRST = Segment.name(1);
     private static final int LAST_INDEX = 120;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Either the server reports the failure, acknowledges nothing more, and has all acknowledged entries after a restart.
  * Or the disk was full, and the server continues when there is room.
  */
+@Tag("long")
 final class FailureTest {
     private enum Failure {
         INPUT_OUTPUT,

@@ -10,10 +10,12 @@ import io.balsa.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the log on disk with a simple list after random operations. */
+@Tag("long")
 final class SegmentedLogModelTest {
     private static final int STEPS = 3000;
     private static final int LARGE = 150;

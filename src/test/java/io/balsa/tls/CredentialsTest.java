@@ -18,12 +18,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests which certificates are trusted, and which new files are used. The certificates are for localhost and 127.0.0.1.
  */
+@Tag("long")
 final class CredentialsTest {
     private static final Duration ANY = Duration.ofSeconds(1);
 

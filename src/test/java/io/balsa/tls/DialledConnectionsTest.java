@@ -18,9 +18,11 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 final class DialledConnectionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

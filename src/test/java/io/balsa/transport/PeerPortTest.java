@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Actor systems of applications that use only {@code include "balsa-pekko"} of Balsa. */
+@Tag("long")
 final class PeerPortTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String BYPASS =
@@ -81,7 +82,6 @@ final class PeerPortTest {
      * its streams, and later quarantine the peer, which {@link LinkWatchTest} shows.
      */
     @Test
-    @Tag("long")
     void messagesThatPekkoCannotDeliverDoNotEndTheActorSystem() throws IOException {
         ActorSystem system = start("pekko.remote.artery.untrusted-mode = off");
         TestKit probe = new TestKit(system);

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Properties of generated types and values. {@code -Dbalsa.types.seeds=10000} tries more of them. */
+@Tag("long")
 final class CodecPropertiesTest {
     private static final int SEEDS = Integer.getInteger("balsa.types.seeds", 120);
     private static final int VALUES = 8;

@@ -29,9 +29,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a typed machine has acknowledged stays, or the node says why it does not go on. */
+@Tag("long")
 final class NoSilentLossTest {
     /** Stands for the code of a constructor, which a release may change. */
     private static final AtomicLong LARGEST = new AtomicLong();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A folder that a backup has filled checks the code of a typed machine as the original folder does. */
-@Tag("slow")
+@Tag("long")
 final class RestoredMachineTest {
     /** Stands for the code of a constructor, which a release may change. */
     private static final AtomicLong LARGEST = new AtomicLong();

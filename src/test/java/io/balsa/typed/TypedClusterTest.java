@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Typed machines, their clients and their versions on a real node. */
+@Tag("long")
 final class TypedClusterTest {
     record Add(long number) implements Command<Long> {}
 
@@ -94,7 +95,6 @@ final class TypedClusterTest {
     }
 
     @Test
-    @Tag("long")
     void aNodeStartsOnlyWithCodeThatSupportsAllVersionsOfItsLog() {
         try (TestCluster cluster = TestCluster.of(() -> Adder.upTo(1)).nodes(1).start()) {
             TestNode node = cluster.leader();

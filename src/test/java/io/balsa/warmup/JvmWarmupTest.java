@@ -24,9 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("long")
 final class JvmWarmupTest {
     /** The warm-up takes a second or two, and longer when the machine is busy with other tests. */
     private static final Duration LIMIT = Duration.ofMinutes(2);

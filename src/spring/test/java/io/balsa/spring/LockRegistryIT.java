@@ -26,7 +26,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.integration.aggregator.AggregatingMessageHandler;
@@ -41,7 +40,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.messaging.Message;
 
 /** The registry keeps what Spring Integration's own registries promise, and works for their callers. */
-@Tag("long")
 @Timeout(120)
 final class LockRegistryIT {
     private static TestCluster cluster;

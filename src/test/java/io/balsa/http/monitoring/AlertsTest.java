@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Prometheus itself checks the alerts and tries them on healthy and failing clusters. Skipped without its
  * {@code promtool}; with {@code -Dbalsa.promtool=required} it fails instead.
  */
-@Tag("slow")
+@Tag("long")
 final class AlertsTest {
     private static final int TIMEOUT_SECONDS = 300;
 
@@ -29,7 +29,6 @@ final class AlertsTest {
     }
 
     @Test
-    @Tag("long")
     void alertsFireOnlyWhenTheyShould() throws Exception {
         promtool("test", "rules", "src/test/promtool/alerts.yml");
         promtool("test", "rules", "src/test/promtool/long-outage.yml");

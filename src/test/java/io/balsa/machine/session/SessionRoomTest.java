@@ -26,9 +26,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One client cannot take the room of all sessions, and an operator sees who holds what. */
+@Tag("long")
 final class SessionRoomTest {
     private static final SessionList.Query ALL = new SessionList.Query(0, new byte[0]);
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,7 +13,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares what a command costs with stored figures. On any machine the same commands, in one thread and in virtual
  * time, take the same messages, timers, writes and syncs every time, and nearly the same memory.
  */
-@Tag("slow")
 final class CostTest {
     private static final int WARM_UP = 480;
     private static final int COMMANDS = 1_920;

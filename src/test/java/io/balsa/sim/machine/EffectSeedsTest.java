@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * These are the clusters of a user's simulation, without the replays that look for mistakes of the machine itself.
  * {@code -Dsimulation.seeds=N} plays N seeds in each test, and no two tests play the same seed.
  */
-@Tag("slow")
+@Tag("long")
 final class EffectSeedsTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 5);
     private static final List<Generator> GENERATORS = List.of(
@@ -42,13 +42,11 @@ final class EffectSeedsTest {
     }
 
     @Test
-    @Tag("long")
     void throughAnUpgradeOnTheHeap() {
         play(2, () -> new Depot.OnHeap(3), Optional.of(() -> new Depot.OnHeap(2)));
     }
 
     @Test
-    @Tag("long")
     void throughAnUpgradeOnDisk() {
         play(3, () -> new Depot.OnDisk(3), Optional.of(() -> new Depot.OnDisk(2)));
     }

@@ -11,13 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application with {@code balsa-client} in the place of {@code balsa-core} has no Pekko, and all its beans. */
-@Tag("long")
 final class ClientWithoutPekkoIT {
     private static final String OF_THE_NODE = "balsa-core|^core/|pekko|scala|ssl-config|agrona|cbor|devtools";
 

@@ -1,11 +1,5 @@
-# Read by the scripts beside it that run what is among the tests of this tree; home is the folder above this one.
-# Compiles what is newer than its classes. Sets java, and classes, the class path; or ends with a reason.
-
-if [ ! -f "$home/pom.xml" ]; then
-    echo "$(basename "$0") is part of the sources, not of the distribution" >&2
-    echo "hint: run bin/$(basename "$0") in a clone of the project" >&2
-    exit 2
-fi
+# Sourced by the scripts in bin that run a program of src/test; home is the root of the tree.
+# Compiles with Maven if a source has changed, and sets java and classes, the class path.
 
 . "$home/bin/java.sh"
 

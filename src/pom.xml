@@ -8,13 +8,13 @@
     <groupId>io.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
     <version>1.2.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../pom.xml</relativePath>
   </parent>
-  <artifactId>balsa-limits</artifactId>
+  <artifactId>balsa-style</artifactId>
   <packaging>pom</packaging>
 
-  <name>Balsa limits</name>
-  <description>Checkstyle for all sources. No module waits for this one, so it runs beside the compiler</description>
+  <name>Balsa style</name>
+  <description>Format and limits of all sources. No module waits for this one, so it runs beside the compiler</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -22,7 +22,7 @@
   </properties>
 
   <build>
-    <directory>${build.folder}/limits</directory>
+    <directory>${build.folder}/style</directory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -36,7 +36,7 @@
           </dependency>
         </dependencies>
         <configuration>
-          <configLocation>${project.basedir}/checkstyle.xml</configLocation>
+          <configLocation>${project.basedir}/build/checkstyle.xml</configLocation>
           <sourceDirectories>
             <sourceDirectory>${maven.multiModuleProjectDirectory}/src</sourceDirectory>
           </sourceDirectories>
@@ -47,6 +47,34 @@
         <executions>
           <execution>
             <id>limits</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The build edits no source file; mvn spotless:apply formats them. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <!-- Git takes care of line endings: see .gitattributes. -->
+          <lineEndings>PRESERVE</lineEndings>
+          <java>
+            <includes>
+              <include>*/java/**/*.java</include>
+              <include>spring/test/java/**/*.java</include>
+            </includes>
+            <palantirJavaFormat>
+              <version>${palantir-java-format.version}</version>
+              <formatJavadoc>false</formatJavadoc>
+            </palantirJavaFormat>
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <id>format</id>
             <phase>validate</phase>
             <goals>
               <goal>check</goal>
