@@ -17,6 +17,11 @@
   <name>Balsa</name>
   <description>Raft for Apache Pekko</description>
 
+  <!--
+    .mvn/jvm.config opens javac to the formatter and the linter. It also lets the optimizing compiler begin later and inline
+    less, so that it pays off within a build.
+  -->
+
   <!-- The modules that are published. Those with tests are in the profile checks. -->
   <modules>
     <module>src/bom</module>
