@@ -22,8 +22,7 @@
     <!-- Seconds for each JVM of tests: then one that hangs is killed. -->
     <surefire.timeout>1800</surefire.timeout>
     <failsafe.timeout>3000</failsafe.timeout>
-    <!-- One more than cores, because many tests only wait. -->
-    <surefire.forks>3</surefire.forks>
+    <surefire.forks>2</surefire.forks>
     <failsafe.forks>2</failsafe.forks>
     <!-- Of single tests; the limits stand in junit-platform.properties. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
@@ -358,6 +357,8 @@
       <properties>
         <excludedGroups>jazzer,soak,platform</excludedGroups>
         <integration.tests>*IT</integration.tests>
+        <!-- One more than cores, because many long tests only wait. -->
+        <surefire.forks>3</surefire.forks>
         <sim.many>true</sim.many>
         <balsa.costs>${build.folder}/tests/costs</balsa.costs>
         <!-- So many seeds need the better compiler. It takes what has run ten times as often, and inlines less. -->

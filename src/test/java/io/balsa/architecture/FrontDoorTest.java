@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** The front door: the public classes that are not low level, not for tests, and no adapters for other libraries. */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
+@Tag("long")
 final class FrontDoorTest {
     private static final Pattern NAME = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]\\w+)`");
 

@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Only {@code HostedMachine} asks what a state machine can do. The sources are read, because the compiler adds casts of
  * its own, and so that the Spring starter and the simulator count too.
  */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
+@Tag("long")
 final class MachineAbilitiesTest {
     private static final String RESOLVER = "HostedMachine.java";
 

@@ -19,12 +19,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The public API: the classes that have Javadoc. The profile {@code api} of the POM compares their members with those
  * of the last release.
  */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
+@Tag("long")
 final class PublicApiTest {
     /** The profile {@code release} of the POM takes the classes for the Javadoc from this list. */
     @ArchTest

@@ -8,9 +8,11 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 
 /** Imports between the packages of the simulator go only one way, in the test kit and among the tests. */
 @AnalyzeClasses(packages = "io.balsa.sim", importOptions = SimulatorPackagesTest.WithoutTestCases.class)
+@Tag("long")
 final class SimulatorPackagesTest {
     @ArchTest
     static final ArchRule noCycles =

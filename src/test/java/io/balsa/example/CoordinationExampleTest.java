@@ -39,12 +39,14 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs of the page about coordination, in a cluster of one node. */
 @Timeout(120)
+@Tag("long")
 final class CoordinationExampleTest {
     private static int httpPort;
     private static Raft raft;

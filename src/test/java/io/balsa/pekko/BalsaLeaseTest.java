@@ -25,9 +25,11 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases when answers are late or lost. {@code LeaseContractIT} has the contract, with real nodes. */
+@Tag("long")
 final class BalsaLeaseTest {
     private static final ActorTestKit KIT = ActorTestKit.create(
             "shop",

@@ -23,11 +23,13 @@ import io.balsa.storage.offline.FolderCheck;
 import io.balsa.storage.offline.ForcedConfiguration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code raft.discovery} with data folders that have a past, and what a node logs when it needs an operator. */
+@Tag("long")
 final class DiscoveryFoldersTest {
     private final LogLines log = new LogLines(Level.WARN);
 

@@ -18,11 +18,13 @@ import io.balsa.sim.cluster.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules of {@code raft.discovery}, one situation at a time (decisions 44 and 45). */
+@Tag("long")
 final class DiscoveryTest {
 
     @Test

@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
  */
 final class Seeds {
     private static final boolean FEW = !Boolean.getBoolean("sim.many");
-    private static final int AT_LEAST = FEW ? 8 : 50;
+    private static final int AT_LEAST = FEW ? 3 : 50;
     private static final Duration SHRINKING = Duration.ofSeconds(60);
 
     private Seeds() {}

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * keeps one history, and serves in the end if a majority of its folders is left. {@code -Dsim.shards=N} runs N
  * seeds.
  */
+@Tag("long")
 final class ShardSeedsTest {
     private static final int FAULTS = 12;
     private static final NetworkConditions LOSSY = new NetworkConditions(

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the package {@code io.balsa.shard} promises, one situation at a time. */
+@Tag("long")
 final class ShardsTest {
     private static final ShardSet SET = new ShardSet("accounts", 5, 3);
     private static final String FIRST = SET.group(0);

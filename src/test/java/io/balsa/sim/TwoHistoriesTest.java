@@ -35,11 +35,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One test for each mistake of an operator that makes a second history, or would. No server may end by itself. */
+@Tag("long")
 final class TwoHistoriesTest {
     private static final Duration A_WHILE = Duration.ofSeconds(4);
 

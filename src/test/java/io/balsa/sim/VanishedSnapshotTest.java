@@ -19,9 +19,11 @@ import io.balsa.sim.store.RangeMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower needs a snapshot that is no longer on the leader's disk, because a newer one has replaced it. */
+@Tag("long")
 final class VanishedSnapshotTest {
     private static final int EVERY = 20;
 

@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watcher with an index that the cluster has not reached, as after a restore, and servers that only seem so. */
+@Tag("long")
 final class WatchAheadTest {
     private static final byte[] KEY = "k".getBytes(UTF_8);
     private static final Duration WAIT = Duration.ofSeconds(30);

@@ -16,9 +16,11 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 final class ArteryTlsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

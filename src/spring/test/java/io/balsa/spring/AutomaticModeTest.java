@@ -23,6 +23,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** An application that was meant for a cluster never becomes a development node, and a member never a client. */
+@Tag("long")
 final class AutomaticModeTest {
     private static final String ENDPOINT = "http://" + Apps.address();
     private static final String WAY_OUT = "balsa.mode=development";
@@ -186,7 +187,6 @@ final class AutomaticModeTest {
     }
 
     @Test
-    @Tag("long")
     void theVariablesOfOthersAndClientsOfNamedMachinesAllowADevelopmentNode() {
         try (Connection other = connection()) {
             withVariables(Map.of("BALSA_HOME", "/opt", "BALSA_PORT", "tcp://127.0.0.1:80", "BALSA_MODE", "auto"))
@@ -196,7 +196,6 @@ final class AutomaticModeTest {
     }
 
     @Test
-    @Tag("long")
     void aDevelopmentNodeThatWasAskedForIgnoresAllThat() {
         withVariables(Map.of("RAFT_ENDPOINTS", ENDPOINT, "RAFT_CLIENT_ENDPOINT", ENDPOINT, "DYNO", "web.1"))
                 .withPropertyValues(WAY_OUT, "balsa.client.endpoints=", "balsa.client.token=t", "balsa.tls.enabled=on")

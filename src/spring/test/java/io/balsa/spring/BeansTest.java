@@ -32,6 +32,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /** The starter creates a bean only where its library is present, and the application has none. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 final class BeansTest {
     @Test
     void withoutSettingsASingleNodeServesAllBeansAndSaysSo(CapturedOutput output) {
@@ -56,7 +57,6 @@ final class BeansTest {
     }
 
     @Test
-    @Tag("long")
     void aMissingLibraryHasNoBean() {
         FilteredClassLoader without = new FilteredClassLoader(
                 "net.javacrumbs",
@@ -72,7 +72,6 @@ final class BeansTest {
     }
 
     @Test
-    @Tag("long")
     void theBeansOfTheApplicationReplaceThoseOfTheStarter() {
         try (TestCluster cluster = TestCluster.start(KeyValueMachine::new)) {
             DefaultLockRegistry registry = new DefaultLockRegistry();
@@ -118,7 +117,6 @@ final class BeansTest {
     }
 
     @Test
-    @Tag("long")
     void theRegistryIsInjectedOnlyAsOneOfPlainLocks() {
         Apps.starter().run(context -> {
             boolean generic = LockRegistry.class.getTypeParameters().length > 0;
