@@ -65,6 +65,8 @@ final class ScheduledJobIT {
 
     @Test
     void noTickRunsTwiceAndAfterASigtermNoneIsLeftOut() throws Exception {
+        // A job that has waited for the first leader runs late, and may still hold its lock at the next tick.
+        awaitNextTick();
         long first = tick() + 1;
         for (int round = 0; round < SIGTERMS; round++) {
             restart(round, false);
