@@ -19,7 +19,7 @@
     <module.name>io.balsa.client</module.name>
     <api.skip>false</api.skip>
     <!-- Jackson's modules, and the packages whose classes lack the mark in the last release. -->
-    <api.internal>io.balsa.shaded;io.balsa.client.link;io.balsa.machine.codec;io.balsa.threads;io.balsa.tls</api.internal>
+    <api.internal>io.balsa.shaded;io.balsa.client.link;io.balsa.threads;io.balsa.tls</api.internal>
     <!-- The same sources are checked as part of balsa-core. -->
     <linter>-Xdiags:compact</linter>
     <!-- Pekko's minor version: a program may have both, and Jackson's module for Scala refuses any other. -->

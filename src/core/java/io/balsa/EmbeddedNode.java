@@ -10,7 +10,7 @@ import io.balsa.node.EventSubscriber;
 import io.balsa.node.Guardian;
 import io.balsa.node.NodeInternals;
 import io.balsa.node.UnwrittenAudit;
-import io.balsa.platform.host.ActorSystemStarter;
+import io.balsa.startup.ActorSystemStarter;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;

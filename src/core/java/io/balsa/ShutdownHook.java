@@ -1,7 +1,7 @@
 package io.balsa;
 
 import io.balsa.client.Connection;
-import io.balsa.platform.host.ActorSystemStarter;
+import io.balsa.startup.ActorSystemStarter;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;

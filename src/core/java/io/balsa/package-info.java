@@ -83,14 +83,14 @@
  *   which entries a follower gets next          role.replication.Replication, with a role.replication.Progress for each
  *                                               follower
  *   a peer has another history                  role.history has the overview; role.admission.HistoryAdmission
- *   an empty node founds no second cluster      discovery.Founding
+ *   an empty node founds no second cluster      role.discovery.Founding
  *   a peer falls silent                         role.peer.PeerLink; transport.LinkWatch replaces its connections
  *   a member moves to another address           role.peer.MemberAddresses; role.membership.Reconfiguration records it
  *   timeouts grow on a slow machine             role.peer.LinkDelay measures, role.time.ElectionTimeout follows
  *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.membership.Reconfiguration; role.membership.CatchUp says when it
  *                                               has caught up, model.Configuration#isLearner who is one
- *   numbered nodes found a cluster, or join it  discovery.Founding; discovery.Joining asks, discovery.JoinRequests
+ *   numbered nodes found a cluster, or join it  role.discovery.Founding; role.discovery.Joining asks, role.discovery.JoinRequests
  *                                               answers; config.DiscoveryReader finds the node's name
  *
  * Disk and snapshots
@@ -107,16 +107,16 @@
  *   backup, restore and forced recovery         storage.offline.Backup, storage.offline.ForcedConfiguration
  *   a running cluster sends a backup            client.BackupDownload, role.read.BackupAwaitingIndex,
  *                                               journal.BackupSender
- *   a restored log begins a generation          replica.NextGeneration chooses it, machine.apply.Generations applies it
+ *   a restored log begins a generation          role.replica.NextGeneration chooses it, machine.apply.Generations applies it
  *   what must not change on disk                the files listed in the package-info of storage; the tests in released
  *
  * State on disk; the package-info of store has the overview
  *   a write reaches the engine                  store.Space, store.BufferedStore, store.EngineWriter
  *   a snapshot gets its files                   store.Checkpoint, storage.FilePool; freed by storage.SnapshotRetention
  *   a follower skips the files that it has      storage.PackedSnapshot, storage.IncomingFiles
- *   a file is damaged, or room is short         machine.disk has StoreHost and StoreFileCheck; replica.Refill#onDamage
+ *   a file is damaged, or room is short         machine.disk has StoreHost and StoreFileCheck; role.replica.Refill#onDamage
  *   a query runs on another thread              machine.query.BackgroundQueries
- *   the key-value store moves to disk or back   kv.Placement; replica.Quotas says which quota applies
+ *   the key-value store moves to disk or back   kv.Placement; role.replica.Quotas says which quota applies
  *
  * Clients and state machines
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
@@ -128,9 +128,9 @@
  *   a full state refuses a write                machine.quota.Quota, with the sizes of each machine.Sized; the
  *                                               default is in config.HeapDefaults
  *   replicas are compared, one is suspended     replica has the overview; machine.replica.Digester,
- *                                               replica.DigestCheck
- *   a state machine throws an exception         machine.replica.PoisonCommands; replica.Poison
- *   a state machine gets its next version       replica.MachineVersions#raised decides; in machine.version,
+ *                                               role.replica.DigestCheck
+ *   a state machine throws an exception         machine.replica.PoisonCommands; role.replica.Poison
+ *   a state machine gets its next version       role.replica.MachineVersions#raised decides; in machine.version,
  *                                               VersionChanges applies it, SupportedVersions refuses other code
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
  *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
@@ -142,7 +142,7 @@
  *                                               where machine.apply.Subscriptions sends them
  *   a watch learns of a change                  coordination.Watch sends a query that waits in
  *                                               machine.query.QueriesAwaitingChange; kv.ChangeLog has the changes
- *   a key expires                               kv.Expiries; replica.LeaderUpkeep#keepTime, when no client writes
+ *   a key expires                               kv.Expiries; role.replica.LeaderUpkeep#keepTime, when no client writes
  *   a lock is granted with its fence, or lost   lock.LockTable; client.KeptSession renews, and tells the holder of a
  *                                               loss
  *   a release overtakes other work              lock.LockProtocol names the commands, protocol.Urgency recognizes them;
@@ -177,7 +177,7 @@
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  *   add an admin request                        protocol.AdminQuestion has the list
  *   add an ability of machines                  an interface in machine, and a component of machine.HostedMachine
- *   add a kind of quota                         replica.Quotas agrees on it, machine.quota.Quota enforces it
+ *   add a kind of quota                         role.replica.Quotas agrees on it, machine.quota.Quota enforces it
  *   add a fault to the simulator                sim.plan.FaultKind, sim.faults.FaultInjector
  *   add a key-value operation                   kv.KvCommand
  *   add a finding of diagnose                   show.diagnosis.Finding.Kind, and a check that Diagnosis#of calls

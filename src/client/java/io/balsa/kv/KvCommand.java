@@ -2,8 +2,8 @@ package io.balsa.kv;
 
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import io.balsa.model.FormatLevel;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.balsa.kv;
 
 import io.balsa.LowLevel;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.lock;
 
 import io.balsa.LowLevel;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 
 /**
  * A command for a lock, a semaphore or an election. Answered with a {@link LockReply}.

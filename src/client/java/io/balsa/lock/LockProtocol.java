@@ -1,7 +1,7 @@
 package io.balsa.lock;
 
 import io.balsa.InternalApi;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteWriter;
 import java.util.List;
 
 /** What clients and nodes must know of the lock machine besides its commands, queries and replies. */

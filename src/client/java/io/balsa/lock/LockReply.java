@@ -1,8 +1,8 @@
 package io.balsa.lock;
 
 import io.balsa.LowLevel;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 
 /**
  * The reply to a {@link LockCommand} or a {@link LockQuery.Await}. It is encoded as the status, the fence and the

@@ -2,8 +2,8 @@ package io.balsa.lock;
 
 import io.balsa.LowLevel;
 import io.balsa.lock.LockReply.Status;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import java.util.List;
 import java.util.Optional;
 

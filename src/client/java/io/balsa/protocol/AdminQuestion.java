@@ -1,8 +1,8 @@
 package io.balsa.protocol;
 
 import io.balsa.InternalApi;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.config.system.IncompatibleLibrariesException;
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
 import io.balsa.model.PeerAddress;
@@ -52,7 +53,7 @@ public final class ActorSystemCheck {
      *     lose messages
      */
     public static void requireNode(Settings settings, Config system, String self) {
-        PekkoVersions.requireSupported();
+        PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
         ActorSystemCheck check = new ActorSystemCheck(system);
         check.address(settings, self);
         check.tls(settings.tls());
@@ -69,7 +70,7 @@ public final class ActorSystemCheck {
      * @throws BadConfigException when it does not
      */
     public static void requireClient(Config system) {
-        PekkoVersions.requireSupported();
+        PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
         ActorSystemCheck check = new ActorSystemCheck(system);
         check.tls(system.getBoolean(TLS));
         check.throwIfInvalid(NEXT_FOR_CLIENTS);

@@ -87,7 +87,7 @@ public final class ClassPath {
     static Config unresolvedDefaults() {
         JarVersions.requireEqual();
         requireModules();
-        PekkoVersions.requireSupported();
+        PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
         ClassLoader loader = loader();
         try {
             return requireLibraries(ConfigFactory.defaultReferenceUnresolved(loader));

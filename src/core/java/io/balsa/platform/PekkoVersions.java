@@ -1,7 +1,7 @@
 package io.balsa.platform;
 
+import java.util.function.Function;
 import io.balsa.InternalApi;
-import io.balsa.config.system.IncompatibleLibrariesException;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.pekko.Version;
@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
  */
 @InternalApi
 public final class PekkoVersions {
-    static final String RANGE = IncompatibleLibrariesException.PEKKO_RANGE;
+    /** The versions of Pekko that Balsa is tested with, as its messages name them. */
+public static final String RANGE = "Pekko 1.1 to Pekko 1.7";
 
     /** Leads to every class of a node or a client. It is a name, because this package must not import it. */
     static final String FRONT_DOOR = "io.balsa.Raft";
@@ -46,17 +47,15 @@ public final class PekkoVersions {
 
     private PekkoVersions() {}
 
-    /**
-     * Checks the Pekko on the class path.
-     *
-     * @throws IncompatibleLibrariesException with the reason, when it is too old or lacks what Balsa uses
-     */
-    public static void requireSupported() {
-        if (!IS_TESTED) {
-            requireNotOlder(Version.current());
-            requireComplete(Version.current(), Untested.MISSING);
-        }
-    }
+/**
+ * Checks the Pekko on the class path.
+ *
+ * @param refusal creates the exception from the reason, when Pekko is too old or lacks what Balsa uses
+ */
+public static void requireSupported(Function<String, IllegalStateException> refusal) {
+if (IS_TESTED) { return; }
+if (OLDER.matcher(Version.current()).matches()) { throw refusal.apply(TOO_OLD.formatted(Version.current())); }
+requireComplete(Version.current(), Untested.MISSING, refusal); }
 
     /** Returns whether this Pekko has what {@link PekkoInternals.Streams} uses. */
     public static boolean streamsLink() {
@@ -79,17 +78,12 @@ public final class PekkoVersions {
                 : linkage.missing();
     }
 
-    private static void requireNotOlder(String version) {
-        if (OLDER.matcher(version).matches()) {
-            throw new IncompatibleLibrariesException(TOO_OLD.formatted(version));
-        }
-    }
 
-    static void requireComplete(String version, List<String> missing) {
+    static void requireComplete(String version, List<String> missing, Function<String, IllegalStateException> refusal) {
         if (!missing.isEmpty()) {
             String names = String.join(", ", missing.stream().limit(MOST_NAMES).toList());
             String more = missing.size() > MOST_NAMES ? " and " + (missing.size() - MOST_NAMES) + " more" : "";
-            throw new IncompatibleLibrariesException(LACKS.formatted(version, names + more));
+            throw refusal.apply(LACKS.formatted(version, names + more));
         }
     }
 }

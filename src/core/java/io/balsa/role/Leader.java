@@ -2,7 +2,7 @@ package io.balsa.role;
 
 import io.balsa.Consistency;
 import io.balsa.config.Settings.Timing;
-import io.balsa.discovery.JoinRequests;
+import io.balsa.role.discovery.JoinRequests;
 import io.balsa.model.Configuration;
 import io.balsa.model.Invariant;
 import io.balsa.model.NodeId;

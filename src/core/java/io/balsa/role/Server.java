@@ -1,7 +1,7 @@
 package io.balsa.role;
 
-import io.balsa.discovery.Founding;
-import io.balsa.discovery.Joining;
+import io.balsa.role.discovery.Founding;
+import io.balsa.role.discovery.Joining;
 import io.balsa.machine.HostedMachines;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.PreVote;
@@ -10,7 +10,7 @@ import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.Urgency;
-import io.balsa.replica.LocalReplica;
+import io.balsa.role.replica.LocalReplica;
 import io.balsa.role.admission.ClientAdmission;
 import io.balsa.role.admission.Greetings;
 import io.balsa.role.admission.PeerAdmission;

@@ -4,7 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.NodeId;
-import io.balsa.platform.host.GroupDispatchers;
+import io.balsa.startup.GroupDispatchers;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.link.Link;

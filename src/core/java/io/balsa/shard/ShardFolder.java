@@ -1,7 +1,7 @@
 package io.balsa.shard;
 
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import io.balsa.storage.CheckedFile;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;

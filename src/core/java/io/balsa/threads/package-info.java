@@ -15,6 +15,6 @@
  * will call no machine but that of the locks: {@code SharingExecutor.userCodeHasEnded}.
  *
  * <p>A thread that is stuck delays the tasks of other pools only for some milliseconds: {@code Borrower} has the
- * limits. {@code platform.host.SharedThreads} says which dispatchers take part.
+ * limits. {@code startup.SharedThreads} says which dispatchers take part.
  */
 package io.balsa.threads;

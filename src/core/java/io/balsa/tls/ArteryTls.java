@@ -33,7 +33,8 @@ public final class ArteryTls implements SSLEngineProvider {
     }
 
     ArteryTls(ActorSystem system, InstantSource clock) {
-        PekkoVersions.requireSupported(); // Pekko creates this class before it loads any extension
+        // Pekko creates this class before it loads any extension.
+PekkoVersions.requireSupported(IllegalStateException::new);
         TlsSettings settings = TlsSettings.of(system.settings().config());
         this.system = system;
         this.clock = clock;
@@ -42,14 +43,8 @@ public final class ArteryTls implements SSLEngineProvider {
         this.dialled = new DialledConnections(system);
     }
 
-    /**
-     * Tests that this class can close connections, for which it uses internals of Pekko.
-     *
-     * @throws io.balsa.config.system.IncompatibleLibrariesException when it cannot
-     */
-    public static void selfTest(ActorSystem system, Duration limit) {
-        TlsConnection.selfTest(system, TlsConnection::underConstruction, limit);
-    }
+/** Tests whether this class can close connections, for which it uses internals of Pekko. */
+public static boolean canCloseConnections(ActorSystem system, Duration limit) { return TlsConnection.canBeClosed(system, TlsConnection::underConstruction, limit); }
 
     @Override
     public SSLEngine createServerSSLEngine(String host, int port) {

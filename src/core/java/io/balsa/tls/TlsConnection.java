@@ -1,7 +1,6 @@
 package io.balsa.tls;
 
 import io.balsa.platform.PekkoInternals;
-import io.balsa.platform.SelfTest;
 import io.balsa.threads.Waits;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -49,10 +48,10 @@ record TlsConnection(ActorRef actor) {
      * Opens a TLS stream without a network, finds its connection, and closes it.
      *
      * @param finder {@link #underConstruction}
-     * @throws io.balsa.config.system.IncompatibleLibrariesException when the stream has not failed within the limit
+     * @return whether the stream has failed within the limit
      */
-    static void selfTest(ActorSystem system, Supplier<TlsConnection> finder, Duration limit) {
-        SelfTest.require("close TLS connections that show no certificate", () -> {
+    static boolean canBeClosed(ActorSystem system, Supplier<TlsConnection> finder, Duration limit) {
+        
             CompletableFuture<TlsConnection> found = new CompletableFuture<>();
             CompletableFuture<?> ended = silentStream(system, () -> {
                 found.completeAsync(finder, Runnable::run);
@@ -66,7 +65,6 @@ record TlsConnection(ActorRef actor) {
             CompletableFuture<Boolean> closed =
                     ended.handleAsync((done, failure) -> isCausedByClose(failure), Runnable::run);
             return Waits.uninterruptibly(closed, limit) && closed.join();
-        });
     }
 
     private static boolean isCausedByClose(Throwable failure) {

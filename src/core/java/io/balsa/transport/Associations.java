@@ -2,7 +2,6 @@ package io.balsa.transport;
 
 import io.balsa.platform.PekkoInternals.Artery;
 import io.balsa.platform.PekkoInternals.Peer;
-import io.balsa.platform.SelfTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.balsa.transport;
 
 import io.balsa.platform.PekkoInternals;
-import io.balsa.platform.SelfTest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

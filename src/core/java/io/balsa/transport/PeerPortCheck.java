@@ -1,9 +1,9 @@
 package io.balsa.transport;
 
+import io.balsa.config.system.IncompatibleLibrariesException;
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
 import io.balsa.platform.PekkoVersions;
-import io.balsa.platform.SelfTest;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.threads.Waits;
 import io.balsa.tls.ArteryTls;
@@ -55,7 +55,7 @@ public final class PeerPortCheck implements ExtensionIdProvider {
         public PeerPort createExtension(ExtendedActorSystem system) {
             PeerPort port = PeerPort.of(system);
             if (hasPort(system)) {
-                PekkoVersions.requireSupported();
+                PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
                 test(port, system);
                 Associations.selfTest(system);
                 LinkWatch.start(port, system);
@@ -102,7 +102,7 @@ public final class PeerPortCheck implements ExtensionIdProvider {
         }
         if (port.isEncrypted()
                 && config.getString(ARTERY + "ssl.ssl-engine-provider").equals(ArteryTls.class.getName())) {
-            ArteryTls.selfTest(system, LIMIT);
+            SelfTest.require("close TLS connections that show no certificate", () -> ArteryTls.canCloseConnections(system, LIMIT));
         }
     }
 

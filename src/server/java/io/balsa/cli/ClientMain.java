@@ -11,7 +11,7 @@ import io.balsa.config.HttpEndpoint;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.Problem;
 import io.balsa.model.ShardSet;
-import io.balsa.platform.host.NameCache;
+import io.balsa.startup.NameCache;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Output;

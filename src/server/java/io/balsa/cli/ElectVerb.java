@@ -17,7 +17,7 @@ import io.balsa.coordination.Election;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
-import io.balsa.platform.host.NetworkSettings;
+import io.balsa.startup.NetworkSettings;
 import io.balsa.show.Answer;
 import io.balsa.show.TextTable;
 import io.balsa.threads.TimerThread;

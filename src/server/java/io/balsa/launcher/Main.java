@@ -1,7 +1,7 @@
 package io.balsa.launcher;
 
 import io.balsa.InternalApi;
-import io.balsa.platform.host.NameCache;
+import io.balsa.startup.NameCache;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 

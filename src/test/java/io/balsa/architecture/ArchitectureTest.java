@@ -57,17 +57,17 @@ final class ArchitectureTest {
      */
     private static final Map<String, List<String>> ALLOWED_IMPORTS = Map.ofEntries(
             Map.entry("model", List.of()),
-            Map.entry("protocol", List.of("machine.codec")),
+            Map.entry("protocol", List.of()),
             Map.entry("storage", List.of()),
             Map.entry("config", List.of("tls", "platform")),
             Map.entry("config.file", List.of()),
             Map.entry("config.host", List.of()),
-            Map.entry("platform", List.of("config.system")),
+            Map.entry("platform", List.of()),
             Map.entry("platform.lookup", List.of()),
-            Map.entry("platform.host", List.of("config", "platform")),
-            Map.entry("config.system", List.of()),
+            Map.entry("startup", List.of("config", "platform")),
+            Map.entry("config.system", List.of("platform")),
             Map.entry("trace", List.of("protocol")),
-            Map.entry("tls", List.of("protocol", "config.system", "platform")),
+            Map.entry("tls", List.of("protocol", "platform")),
             Map.entry("transport", List.of("tls", "config.system", "platform")),
             Map.entry("measure", List.of()),
             Map.entry("monitor", List.of("config", "measure", "protocol", "trace")),
@@ -88,13 +88,11 @@ final class ArchitectureTest {
                             "trace",
                             "tls",
                             "transport",
-                            "measure",
-                            "replica",
-                            "discovery")),
-            Map.entry("replica", List.of("role", "machine", "storage", "store", "protocol", "config")),
-            Map.entry("discovery", List.of("role", "storage", "protocol", "config")),
+                            "measure")),
+            Map.entry("role.replica", List.of("role", "machine", "storage", "store", "protocol", "config")),
+            Map.entry("role.discovery", List.of("role", "storage", "protocol", "config")),
             Map.entry("machine.codec", List.of("storage")),
-            Map.entry("client", List.of("protocol", "config", "tls", "transport", "machine.codec", "lock", "platform")),
+            Map.entry("client", List.of("protocol", "config", "tls", "transport", "lock", "startup")),
             Map.entry("kv", List.of("machine", "protocol", "storage", "store")),
             Map.entry("lock", List.of("machine")),
             Map.entry(
@@ -110,15 +108,13 @@ final class ArchitectureTest {
                             "tls",
                             "trace",
                             "warmup",
-                            "shard",
-                            "kv",
-                            "coordination")),
+                            "shard", "storage", "store", "kv", "coordination")),
             Map.entry(
                     "shard",
                     List.of(
                             "config",
                             "machine",
-                            "platform.host",
+                            "startup",
                             "protocol",
                             "role",
                             "storage",
@@ -140,9 +136,7 @@ final class ArchitectureTest {
                             "kv",
                             "lock",
                             "protocol",
-                            "show",
-                            "platform",
-                            "tls",
+                            "show", "startup", "tls",
                             "typed",
                             "measure")),
             Map.entry("cli.offline", List.of("cli.failure", "config", "kv", "storage", "show")),
@@ -154,9 +148,7 @@ final class ArchitectureTest {
                             "client",
                             "config",
                             "coordination",
-                            "kv",
-                            "platform",
-                            "protocol",
+                            "kv", "platform", "startup", "protocol",
                             "show",
                             "tls")),
             Map.entry("cli.pod", List.of("cli.failure", "client", "protocol", "show")),
@@ -221,6 +213,9 @@ final class ArchitectureTest {
             slices().assignedFrom(new Packages()).should().beFreeOfCycles();
 
     @ArchTest
+static final ArchRule noCyclesAmongTopLevelPackages = slices().matching("io.balsa.(*)..").should().beFreeOfCycles();
+
+@ArchTest
     static final ArchTests consensusIsByItself = ArchTests.in(ConsensusBorders.class);
 
     @ArchTest
@@ -290,7 +285,7 @@ final class ArchitectureTest {
     /** The rules on imports see neither a literal nor a constant that the compiler has copied, so this reads bytes. */
     @ArchTest
     static void noGenericLayerNamesTheLockMachine(JavaClasses balsa) throws IOException {
-        String[] generic = Stream.of("model protocol storage store journal machine role replica client".split(" "))
+        String[] generic = Stream.of("model protocol storage store journal machine role client".split(" "))
                 .map(ArchitectureTest::room)
                 .toArray(String[]::new);
         List<String> naming = new ArrayList<>();

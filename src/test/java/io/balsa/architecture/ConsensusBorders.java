@@ -42,7 +42,7 @@ final class ConsensusBorders {
     @ArchTest
     static final ArchRule theirPartsReadNothingOfThem = noClasses()
             .that()
-            .resideInAnyPackage("io.balsa.role..", "io.balsa.discovery")
+            .resideInAPackage("io.balsa.role..").and().resideOutsideOfPackage("io.balsa.role.replica")
             .should()
             .accessTargetWhere(
                     DescribedPredicate.describe("reads the state of a replica", ConsensusBorders::readsReplica));
@@ -55,27 +55,27 @@ final class ConsensusBorders {
     @ArchTest
     static final ArchRule onlyTheAssemblyKnowsWhoImplementsTheReplica = noClasses()
             .that()
-            .resideOutsideOfPackage("io.balsa.replica")
+            .resideOutsideOfPackage("io.balsa.role.replica")
             .and()
             .doNotHaveFullyQualifiedName("io.balsa.role.Server")
             .should()
-            .dependOnClassesThat(resideInAPackage("io.balsa.replica"));
+            .dependOnClassesThat(resideInAPackage("io.balsa.role.replica"));
 
     @ArchTest
     static final ArchRule replicaAndDiscoveryChangeNoTermVoteOrEntry = noClasses()
             .that()
-            .resideInAnyPackage("io.balsa.replica", "io.balsa.discovery")
+            .resideInAnyPackage("io.balsa.role.replica", "io.balsa.role.discovery")
             .should()
             .accessTargetWhere(DescribedPredicate.describe(
                     "changes the state of Figure 2",
-                    access -> access.getTargetOwner().getPackageName().startsWith("io.balsa.role")
+                    access -> access.getTargetOwner().getPackageName().matches("io.balsa.role(?!.replica|.discovery).*")
                             && CHANGES.matcher(access.getName()).matches()));
 
     /** Each package may use only those after it. So the replica sees nothing of a leader but {@code Proposer}. */
     @ArchTest
     static void thePackagesAreLayers(JavaClasses balsa) {
-        String names = "role role.admin role.admission discovery role.election role.read role.command role.membership"
-                + " role.replication replica role.state role.history"
+        String names = "role role.admin role.admission role.discovery role.election role.read role.command"
++ " role.membership role.replication role.replica role.state role.history"
                 + " role.peer role.observer role.log role.lease role.time";
         String[] layers =
                 Stream.of(names.split(" ")).map(name -> "io.balsa." + name).toArray(String[]::new);

@@ -11,7 +11,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.model.UnknownEntryException;
-import io.balsa.platform.host.ListeningAddress;
+import io.balsa.startup.ListeningAddress;
 import io.balsa.site.ApiList;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FolderRefusedException;

@@ -1,9 +1,9 @@
 package io.balsa.platform;
 
+import io.balsa.config.system.IncompatibleLibrariesException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.config.system.IncompatibleLibrariesException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ final class PekkoVersionsTest {
     void aRefusalNamesTheFirstOfWhatIsMissingAndTheNextStep() {
         List<String> missing = IntStream.range(0, 12).mapToObj(i -> "m" + i).toList();
 
-        assertThatThrownBy(() -> PekkoVersions.requireComplete("2.0.0", missing))
+        assertThatThrownBy(() -> PekkoVersions.requireComplete("2.0.0", missing, IncompatibleLibrariesException::new))
                 .isInstanceOf(IncompatibleLibrariesException.class)
                 .hasMessageContainingAll(
                         "Pekko 1.1 to Pekko 1.7", "has Pekko 2.0.0", "m0, m1", "m9 and 2 more", "a newer Balsa");

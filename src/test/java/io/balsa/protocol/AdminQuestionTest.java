@@ -2,8 +2,8 @@ package io.balsa.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import io.balsa.protocol.AdminQuestion.Plain;
 import io.balsa.protocol.AdminRequest.Members;
 import java.util.Arrays;

@@ -25,7 +25,7 @@ import io.balsa.protocol.reply.AdminReply.Refused;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Rejected;
-import io.balsa.replica.LocalReplica;
+import io.balsa.role.replica.LocalReplica;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.balsa.tls;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import io.balsa.transport.SelfTest;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.system.IncompatibleLibrariesException;
@@ -23,21 +24,21 @@ final class TlsConnectionTest {
 
     @Test
     void passesWithThisPekko() {
-        assertThatCode(() -> ArteryTls.selfTest(system, LIMIT)).doesNotThrowAnyException();
+        assertThat(ArteryTls.canCloseConnections(system, LIMIT)).isTrue();
     }
 
     @Test
     void refusesWhenTheActorThatIsFoundDoesNotCloseTheConnection() {
         TlsConnection other = new TlsConnection(system.deadLetters());
 
-        assertThatThrownBy(() -> TlsConnection.selfTest(system, () -> other, Duration.ofMillis(200)))
+        assertThatThrownBy(() -> SelfTest.require("close TLS connections", () -> TlsConnection.canBeClosed(system, () -> other, Duration.ofMillis(200))))
                 .isInstanceOf(IncompatibleLibrariesException.class)
                 .hasMessageContaining("cannot close TLS connections");
     }
 
     @Test
     void refusesWhenNoActorIsFound() {
-        assertThatThrownBy(() -> TlsConnection.selfTest(system, TlsConnectionTest::none, LIMIT))
+        assertThatThrownBy(() -> SelfTest.require("close TLS connections", () -> TlsConnection.canBeClosed(system, TlsConnectionTest::none, LIMIT)))
                 .isInstanceOf(IncompatibleLibrariesException.class)
                 .hasMessageContaining("cannot close TLS connections");
     }

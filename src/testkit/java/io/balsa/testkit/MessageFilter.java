@@ -1,6 +1,6 @@
 package io.balsa.testkit;
 
-import io.balsa.platform.SelfTest;
+import io.balsa.transport.SelfTest;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;

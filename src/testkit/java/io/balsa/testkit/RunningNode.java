@@ -7,7 +7,7 @@ import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.context.ApplierMessage;
 import io.balsa.machine.context.Task;
-import io.balsa.platform.host.ActorSystemStarter;
+import io.balsa.startup.ActorSystemStarter;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;

@@ -2,8 +2,8 @@ package io.balsa.client.tunnel;
 
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;

@@ -1,7 +1,7 @@
 package io.balsa.client.tunnel;
 
 import io.balsa.InternalApi;
-import io.balsa.machine.codec.ByteReader;
+import io.balsa.model.ByteReader;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.balsa.client.tunnel;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.balsa.InternalApi;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteWriter;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

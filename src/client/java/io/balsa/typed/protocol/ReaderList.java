@@ -1,8 +1,8 @@
 package io.balsa.typed.protocol;
 
 import io.balsa.InternalApi;
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,2 +1,2 @@
-/** Has the exception for an address that this host lacks. The search is in {@code io.balsa.platform.host}. */
+/** Has the exception for an address that this host lacks. The search is in {@code io.balsa.startup}. */
 package io.balsa.config.host;

@@ -1,5 +1,6 @@
 package io.balsa.config.system;
 
+import io.balsa.platform.PekkoVersions;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
@@ -16,11 +17,8 @@ import scala.util.Properties;
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    /** The versions of Pekko that Balsa is tested with, as its messages name them. */
-    @InternalApi
-    public static final String PEKKO_RANGE = "Pekko 1.1 to Pekko 1.7";
 
-    private static final String NEEDED = "Balsa needs Java 17 or newer, " + PEKKO_RANGE
+    private static final String NEEDED = "Balsa needs Java 17 or newer, " + PekkoVersions.RANGE
             + " for one Scala (all artifacts end in _2.13, or with balsa-pekko_3 all in _3), and the Jackson of that"
             + " Pekko or a newer one";
 

@@ -1,6 +1,6 @@
 /**
- * The encoding that the built-in state machines and the tunnel share. {@code ByteWriter} and {@code ByteReader} are for
- * commands, queries, replies and frames; {@code SnapshotOutput} and {@code SnapshotInput} are for snapshots.
+ * The encoding of the built-in state machines. {@code SnapshotOutput} and {@code SnapshotInput} are for snapshots.
+ * {@code model.ByteWriter} and {@code model.ByteReader} are for commands, queries, replies and the tunnel's frames.
  *
  * <p>A command or query begins with two bytes: the version of the format, and its kind. Numbers are big endian. Bytes
  * follow an int with their length, where -1 means none; the last part of a message needs no length. A text is the bytes

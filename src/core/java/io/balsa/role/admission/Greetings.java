@@ -1,7 +1,7 @@
 package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
-import io.balsa.discovery.Joining;
+import io.balsa.role.discovery.Joining;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Hello;

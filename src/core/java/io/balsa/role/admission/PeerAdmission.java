@@ -1,8 +1,8 @@
 package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
-import io.balsa.discovery.Founding;
-import io.balsa.discovery.Joining;
+import io.balsa.role.discovery.Founding;
+import io.balsa.role.discovery.Joining;
 import io.balsa.measure.Measures;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;

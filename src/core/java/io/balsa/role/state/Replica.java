@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 /**
  * All that Raft needs to know of the server's copy of the state. Raft makes the logs equal. Whether the states are
  * equal too, fit on their servers, and are run by code that can read the log is the care of the package {@code
- * io.balsa.replica}. The roles ask for the consequences, and never for the reasons.
+ * io.balsa.role.replica}. The roles ask for the consequences, and never for the reasons.
  */
 @InternalApi
 public interface Replica {

@@ -2,8 +2,8 @@ package io.balsa.typed.effect;
 
 import static io.balsa.machine.SessionMachine.NEVER;
 
-import io.balsa.machine.codec.ByteReader;
-import io.balsa.machine.codec.ByteWriter;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import io.balsa.typed.protocol.StashReply;

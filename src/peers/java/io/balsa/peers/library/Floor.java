@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.config.PekkoSettings;
 import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Plan;
-import io.balsa.platform.host.ActorSystemStarter;
+import io.balsa.startup.ActorSystemStarter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -21,7 +21,7 @@ import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
 import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
-import io.balsa.platform.host.NetworkSettings;
+import io.balsa.startup.NetworkSettings;
 import io.balsa.platform.lookup.Addresses;
 import io.balsa.show.ClusterView;
 import io.balsa.show.diagnosis.PortCheck;

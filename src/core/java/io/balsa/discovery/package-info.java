@@ -1,8 +1,0 @@
-/**
- * How servers with empty folders become one cluster.
- *
- * <p>{@link io.balsa.discovery.Founding} restricts the first election, so that no second cluster is founded. Later
- * nodes of {@code raft.discovery} ask in their greetings to join ({@link io.balsa.discovery.Joining}), and the
- * leader answers with ordinary changes of members ({@link io.balsa.discovery.JoinRequests}).
- */
-package io.balsa.discovery;

@@ -1,0 +1,207 @@
+package io.balsa.role.replica;
+
+import io.balsa.machine.apply.Applier;
+import io.balsa.machine.context.AppliedIndex;
+import io.balsa.model.Configuration;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
+import io.balsa.model.Payload;
+import io.balsa.model.Sharding;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.role.state.Node;
+import io.balsa.role.state.Replica;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** What a leader appends for the replicas of all members, and in which order. */
+final class LeaderUpkeep implements Replica.Upkeep {
+    private final Node node;
+    private final LocalReplica own;
+    private final AppliedIndex applied;
+    private final Replica.Proposer leader;
+    private final VerificationSchedule schedule;
+    private final long electedAt;
+    private long snapshotAskedAt;
+    private long snapshotAskedFor = -1;
+
+    LeaderUpkeep(Node node, LocalReplica own, AppliedIndex applied, Replica.Proposer leader) {
+        this.node = node;
+        this.own = own;
+        this.applied = applied;
+        this.leader = leader;
+        this.schedule = new VerificationSchedule(node, own.digestCheck, this::propose);
+        this.electedAt = node.clock().now();
+    }
+
+    /** Appends an entry, unless this leader's machine fails on a command and so could not apply the entry. */
+    private boolean propose(Payload payload) {
+        return !own.poison.isBlocked() && leader.propose(payload);
+    }
+
+    @Override
+    public Optional<Configuration> firstConfiguration(Configuration newest) {
+        return node.log().holdsConfiguration()
+                ? NextGeneration.begin(node, newest)
+                : Optional.of(own.quotas.agreed(own.versions.first(newest)));
+    }
+
+    @Override
+    public void proceed() {
+        Configuration now = node.configuration();
+        if (own.levels.isAheadOf(now)) {
+            leader.appendConfiguration(own.quotas.agreed(now.atFormatLevel(own.levels.agreed())));
+        } else {
+            own.versions.raised(now).ifPresent(leader::appendConfiguration);
+        }
+    }
+
+    /**
+     * Does the periodic work. A leader with a damaged state only keeps the log time, so that its log stops growing and
+     * its successor can catch up.
+     */
+    @Override
+    public void tick() {
+        keepTime();
+        if (own.refill.damage().isEmpty()) {
+            keepQuota();
+            keepShards();
+            keepReplicas();
+        }
+    }
+
+    /**
+     * Appends an empty entry when the time has come for something in the state to expire, and the log has no entry of
+     * that time yet. All servers remove it when they apply this entry, so they do it at the same index.
+     *
+     * <p>Until then, such entries hand the time that has passed to the next leader; see {@code LeaderTime}.
+     */
+    private void keepTime() {
+        if (leader.needsEntryFor(applied.nextExpiry())) {
+            propose(new Payload.NoOp());
+        }
+    }
+
+    private void keepQuota() {
+        Configuration next = own.quotas.agreed(node.configuration());
+        if (!next.equals(node.configuration()) && leader.mayReconfigure() && propose(new Payload.Reconfigure(next))) {
+            own.quotas.logChange(next.decisions());
+        }
+    }
+
+    private void keepShards() {
+        if (leader.mayReconfigure()) {
+            own.shard.flatMap(ShardReplica::newerOrder).or(own.layouts::next).ifPresent(this::decide);
+        }
+    }
+
+    /** No machine applies such an entry, so shards can move even while one fails on a command. */
+    private boolean decide(Sharding next) {
+        Configuration now = node.configuration();
+        return leader.propose(new Payload.Reconfigure(now.with(now.decisions().with(next))));
+    }
+
+    /**
+     * Provides the snapshots that members need for a refill, or else compares the replicas when that is due. The
+     * transfer to a member that is silent for a moment goes on, but no new snapshot is taken for that member.
+     */
+    private void keepReplicas() {
+        SortedMap<NodeId, Hello.Replica> others = own.others.ofMembers();
+        leader.setSnapshotsWantedAfter(
+                follower -> others.containsKey(follower) ? others.get(follower).refillAfter() : -1);
+        others.keySet().removeIf(node.peers()::isQuiet);
+        long wanted = others.values().stream()
+                .mapToLong(Hello.Replica::refillAfter)
+                .max()
+                .orElse(-1);
+        if (own.store.damagedSnapshot() >= 0 && !own.isSuspended()) {
+            provideSnapshotAfter(own.store.damagedSnapshot());
+        }
+        if (wanted >= 0) {
+            schedule.onRefill();
+            provideSnapshotAfter(wanted);
+        } else {
+            schedule.tick(others);
+        }
+    }
+
+    private void provideSnapshotAfter(long index) {
+        if (node.logCompaction().last().index() > index) {
+            return;
+        }
+        if (node.log().last().index() <= index) {
+            propose(new Payload.NoOp());
+        } else if (applied.get() > index
+                && (index > snapshotAskedFor
+                        || !node.clock().isWithin(node.settings().snapshots().retry(), snapshotAskedAt))) {
+            snapshotAskedFor = index;
+            snapshotAskedAt = node.clock().now();
+            node.workers().applier().tell(new Applier.TakeSnapshot());
+        }
+    }
+
+    /**
+     * Postpones a session with a lifetime of its own while the format level may be about to rise. Such a session needs
+     * level 3, and a new cluster has a leader before its last node has said which formats it reads.
+     */
+    @Override
+    public boolean mustPostpone(ClientRequest.OpenSession request) {
+        return request.expireAfterMillis().isPresent()
+                && node.clock().isWithin(node.clock().timing().firstWord(), electedAt)
+                && own.levels.mayRiseTo(FormatLevel.THIRD);
+    }
+
+    @Override
+    public Optional<String> objectionToJoining(NodeId peer) {
+        return own.versions.isBehind(peer) ? Optional.of(peer + LocalReplica.TOO_OLD) : own.objectionTo(peer);
+    }
+
+    @Override
+    public Optional<String> objectionToChange(AdminRequest.Members change) {
+        return own.shard.isPresent() ? own.shard.get().objectionTo(change) : own.layouts.objectionTo(change);
+    }
+
+    @Override
+    public Optional<Replica.Destination> destination() {
+        return own.shard.flatMap(
+                shard -> shard.destination(peer -> objectionToJoining(peer).isEmpty()));
+    }
+
+    @Override
+    public AdminReply handle(AdminRequest request) {
+        if (request instanceof AdminRequest.Skip skip) {
+            return skip(skip);
+        } else if (request instanceof AdminRequest.Verify) {
+            return schedule.verify(request, own.poison.index());
+        } else if (request instanceof AdminRequest.ListShards) {
+            return own.layouts.list(request);
+        } else if (request instanceof AdminRequest.MoveShards move) {
+            return leader.mayReconfigure() ? own.layouts.move(move, this::decide) : Answers.notReady(request);
+        }
+        return Answers.refused(
+                request,
+                node.id() + " leads, and a refill copies the leader's state; first run client.sh leader transfer");
+    }
+
+    /** An operator asks to skip a command. Repeating the request is idempotent. */
+    private AdminReply skip(AdminRequest.Skip request) {
+        Configuration now = node.configuration();
+        if (now.decisions().skipped().contains(request.index())) {
+            return Answers.begun(request, node.log().configurationIndex());
+        }
+        if (!leader.mayReconfigure()) {
+            return Answers.notReady(request);
+        }
+        Optional<String> objection = now.formatLevel() < FormatLevel.FOURTH
+                ? Optional.of(Answers.OLD_FORMATS)
+                : own.poison.objectionToSkipping(request.index(), own.greeting());
+        if (objection.isPresent()) {
+            return Answers.refused(request, objection.get());
+        }
+        node.recorder().adminRequested(request, "skip " + request.index());
+        leader.appendConfiguration(now.with(now.decisions().skipping(request.index())));
+        return Answers.begun(request, node.log().configurationIndex());
+    }
+}

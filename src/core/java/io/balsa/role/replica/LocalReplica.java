@@ -1,0 +1,356 @@
+package io.balsa.role.replica;
+
+import io.balsa.Consistency;
+import io.balsa.InternalApi;
+import io.balsa.machine.StateMachine;
+import io.balsa.machine.context.AppliedIndex;
+import io.balsa.machine.quota.StoreUsage;
+import io.balsa.machine.quota.Usage;
+import io.balsa.machine.version.SupportedVersions;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.StoreStatus;
+import io.balsa.role.state.HostedShards;
+import io.balsa.role.state.Node;
+import io.balsa.role.state.Replica;
+import io.balsa.storage.ReplicaFiles;
+import io.balsa.store.Engine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * This server's {@link Replica}. It passes each event to the part that it concerns, and combines the answers of the
+ * parts.
+ */
+@InternalApi
+public final class LocalReplica implements Replica {
+    /** The reason for refusing a peer whose version is too old. It follows the peer's name in a message. */
+    public static final String TOO_OLD =
+            " runs a version that cannot read what this cluster writes; start it with the version of the others";
+
+    final PeerReplicas others;
+    final DigestCheck digestCheck;
+    final Refill refill;
+    final Poison poison;
+    final StoreHealth store;
+    final Quotas quotas;
+    final FormatLevels levels;
+    final MachineVersions versions;
+    final ShardLayouts layouts;
+
+    /** Present if this group is a shard. */
+    final Optional<ShardReplica> shard;
+
+    private final Node node;
+    private final AppliedIndex applied;
+    private final Runnable greet;
+    private final Suspension suspension;
+    private final PeerMachines machines;
+    private final AlarmLog alarmLog;
+    private final Supplier<List<Alarm>> ofProcess;
+
+    /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
+    private long replacedAt;
+
+    /** The state machine with what it supports. Create it before the applier starts, because that calls the machine. */
+    public record Code(StateMachine machine, SupportedVersions supported, HostedShards shards) {
+        public static Code of(StateMachine machine, HostedShards shards) {
+            return new Code(machine, SupportedVersions.of(machine), shards);
+        }
+    }
+
+    /**
+     * @param applied what the applier publishes of its state
+     * @param greet sends the {@link #greeting} to the peers at once
+     * @param ofProcess returns the alarms that are raised outside the raft actor
+     * @throws io.balsa.storage.FolderRefusedException when the log has a version that the machines do not support
+     */
+    public LocalReplica(
+            Node node,
+            Code code,
+            AppliedIndex applied,
+            ReplicaFiles files,
+            Runnable greet,
+            Supplier<List<Alarm>> ofProcess) {
+        this.ofProcess = ofProcess;
+        this.node = node;
+        this.applied = applied;
+        this.greet = greet;
+        this.others = new PeerReplicas(node);
+        this.suspension = new Suspension(node, files);
+        this.digestCheck = new DigestCheck(node, others, suspension);
+        this.refill = new Refill(node, others);
+        this.poison = new Poison(node, others);
+        this.store = new StoreHealth(node);
+        this.quotas = new Quotas(node, others, applied, code.machine(), this::share);
+        this.levels = new FormatLevels(node, others);
+        this.versions = new MachineVersions(node, others, levels, code, files);
+        this.machines = new PeerMachines(node, others, code.machine());
+        this.layouts = new ShardLayouts(node, others, applied, code.shards().main());
+        this.shard = code.shards().shard().map(host -> new ShardReplica(node, applied, host));
+        this.alarmLog = new AlarmLog(node);
+    }
+
+    /** Returns this group's part of the node's quotas. */
+    private double share() {
+        return shard.isPresent() ? shard.get().share() : layouts.share();
+    }
+
+    /** Whether this server must answer no read, because its state is wrong or is being replaced. */
+    boolean isSuspended() {
+        return suspension.reason().isPresent() || refill.isUnderWay() || machines.hasWrongMain();
+    }
+
+    /**
+     * Returns whether a member may lead. A server with a damaged state may still lead in order to hand over: it may be
+     * the only one that can be elected, and only another leader can refill it.
+     */
+    @Override
+    public Eligibility eligibility(NodeId member) {
+        if (member.equals(node.id())) {
+            return refill.damage().isPresent()
+                    ? Eligibility.ONLY_TO_HAND_OVER
+                    : eligibility(isSuspended(), poison.index());
+        }
+        return others.of(member)
+                .map(other -> eligibility(other.suspended(), other.poisonIndex()))
+                .orElse(Eligibility.ELIGIBLE);
+    }
+
+    private static Eligibility eligibility(boolean suspended, long poisonIndex) {
+        if (suspended) {
+            return Eligibility.INELIGIBLE;
+        }
+        return poisonIndex == 0 ? Eligibility.ELIGIBLE : Eligibility.LAST_CHOICE;
+    }
+
+    @Override
+    public int priority() {
+        return isSuspended() || poison.isOvertaken() ? 0 : usualPriority();
+    }
+
+    @Override
+    public boolean defersTo(NodeId peer) {
+        int own = priority();
+        return node.peers().link(peer).priority() > own
+                && (own == 0 || shard.isEmpty() || shard.get().isToLead(peer));
+    }
+
+    @Override
+    public boolean mayReplicateTo(NodeId member) {
+        return shard.isEmpty() || shard.get().mayReplicateTo(member);
+    }
+
+    private int usualPriority() {
+        return shard.isPresent()
+                ? shard.get().priority()
+                : node.settings().membership().priority();
+    }
+
+    @Override
+    public boolean mayAnswer(ClientRequest request) {
+        if (request instanceof ClientRequest.Subscribe) {
+            return NextGeneration.isApplied(node, applied.get());
+        }
+        if (machines.pauses(request)) {
+            return false;
+        }
+        return !isSuspended() && (!poison.isBlocked() || acceptsAnyAge(request));
+    }
+
+    private static boolean acceptsAnyAge(ClientRequest request) {
+        return request instanceof ClientRequest.Query query
+                && query.consistency() == Consistency.STALE
+                && !query.hasMaxAge();
+    }
+
+    @Override
+    public void onGreeting() {
+        machines.compare();
+    }
+
+    @Override
+    public Optional<String> objectionTo(NodeId peer) {
+        return levels.isTooOld(peer) ? Optional.of(peer + TOO_OLD) : Optional.empty();
+    }
+
+    /**
+     * Keeps the log for a member that lags, if the state is on disk, because such a state takes long to send as a
+     * snapshot. The log may grow by the size of that state. Every server keeps it, because any of them may lead when
+     * the member is back. That much log also lasts for the transfer of a snapshot, unless clients write faster than a
+     * follower can receive.
+     */
+    @Override
+    public Optional<Retention> retention() {
+        long stateBytes = applied.usage().onDisk().usedBytes();
+        if (stateBytes == 0 || store.isFull()) {
+            return Optional.empty();
+        }
+        long leastApplied =
+                others.leastApplied().orElse(node.logCompaction().last().index());
+        return Optional.of(new Retention(
+                leastApplied + 1, stateBytes + node.settings().snapshots().maxLogBytes()));
+    }
+
+    @Override
+    public Hello.Formats formats() {
+        return levels.own();
+    }
+
+    @Override
+    public Hello.Replica greeting() {
+        return new Hello.Replica(
+                quotas.ownBytes(),
+                digestCheck.digested().digests(),
+                isSuspended(),
+                applied.get(),
+                poison.index(),
+                refill.wantedAfter(),
+                node.committedConfiguration().decisions().skipped(),
+                versions.running(),
+                quotas.ownOnDisk(),
+                Optional.of(machines.own()),
+                layouts.declared(),
+                shard.flatMap(ShardReplica::savedRevision));
+    }
+
+    @Override
+    public AdminReply.Replica status() {
+        Usage usage = applied.usage();
+        return new AdminReply.Replica(
+                node.committedConfiguration().decisions().generation(),
+                usage.usedBytes(),
+                usage.quotaBytes(),
+                usage.sessions(),
+                digestCheck.digested().digests(),
+                digestCheck.differences().agreedIndex(),
+                poison.index(),
+                refill.isUnderWay(),
+                alarms(),
+                versions.running(),
+                applied.engine().map(engine -> storeStatus(usage.onDisk(), engine)),
+                layouts.sets());
+    }
+
+    private StoreStatus storeStatus(StoreUsage usage, Engine.Stats engine) {
+        return new StoreStatus(
+                usage.usedBytes(),
+                usage.quotaBytes(),
+                quotas.ownOnDisk().keyValues(),
+                node.committedConfiguration().decisions().diskQuota().keyValues(),
+                engine.tableBytes(),
+                engine.memoryBytes(),
+                engine.compactionBytes(),
+                store.damages());
+    }
+
+    private List<Alarm> alarms() {
+        List<Alarm> alarms = new ArrayList<>(applied.usage().alarms());
+        digestCheck.alarm().ifPresent(alarms::add);
+        refill.alarm(suspension.reason()).ifPresent(alarms::add);
+        alarms.addAll(ofProcess.get());
+        store.folderAlarm().ifPresent(alarms::add);
+        store.roomAlarm().ifPresent(alarms::add);
+        poison.alarm().ifPresent(alarms::add);
+        store.snapshotAlarm().ifPresent(alarms::add);
+        alarms.addAll(node.otherHistories().alarms(node.settings().membership().join()));
+        node.peers().addresses().alarm().ifPresent(alarms::add);
+        machines.alarm().ifPresent(alarms::add);
+        shard.ifPresent(own -> alarms.replaceAll(own::namingShard));
+        return alarms;
+    }
+
+    @Override
+    public AdminReply handle(AdminRequest request, Optional<NodeId> leader) {
+        if (request instanceof AdminRequest.ListShards) {
+            return layouts.list(request);
+        } else if (!(request instanceof AdminRequest.Refill)) {
+            return Answers.notLeader(request);
+        }
+        AdminReply.Begun answer =
+                leader.map(known -> refill.request(request, known)).orElseGet(() -> Answers.notReady(request));
+        if (answer.refusal().isEmpty()) {
+            greet.run();
+        }
+        return answer;
+    }
+
+    @Override
+    public void onFinding(Local.Finding finding) {
+        if (finding instanceof Local.StoreDamaged found
+                && node.workers().storage().isDueToLoss(found.damage())) {
+            return; // no refill can help, and a suspended server would send no backup
+        }
+        if (finding instanceof Local.Digested newest && newest.digests().index() > replacedAt) {
+            digestCheck.onDigested(newest);
+        } else if (finding instanceof Local.Blocked blocked) {
+            poison.onFinding(blocked);
+        } else if (finding instanceof Local.SkippedCommandApplied found && found.foundAt() > replacedAt) {
+            suspension.begin("it has applied the command at index " + found.index() + ", which the others skip");
+        } else if (finding instanceof Local.StoreDamaged found && found.appliedIndex() >= replacedAt) {
+            refill.onDamage(found.damage());
+            store.countDamage();
+            alarmLog.update(alarms());
+        } else if (finding instanceof Local.StoreFull room) {
+            store.onRoom(room);
+        } else if (finding instanceof Local.StateUnreadable found) {
+            store.onUnreadable(found);
+        } else if (finding instanceof Local.SnapshotDamaged found) {
+            store.onSnapshotDamaged(found);
+        }
+        greet.run();
+    }
+
+    @Override
+    public void onLeaderFound(NodeId leader) {
+        poison.follow(leader);
+    }
+
+    @Override
+    public void onLeaderLost() {
+        refill.cancel();
+    }
+
+    @Override
+    public void onCommit(long index) {
+        poison.announceSkipped(index);
+    }
+
+    @Override
+    public void onInstalled(long index) {
+        replacedAt = index;
+        digestCheck.forgetDigests();
+        if (refill.isUnderWay()) {
+            digestCheck.differences().clear();
+            refill.complete(index);
+            suspension.end();
+        } else {
+            suspension.tellApplier();
+        }
+    }
+
+    @Override
+    public void tick() {
+        refill.requireSource();
+        suspension.tick();
+        digestCheck.compare();
+        versions.saveSchemas();
+        layouts.tick();
+        machines.compare();
+        List<Alarm> alarms = alarms();
+        alarmLog.update(alarms);
+        shard.ifPresent(own -> own.report(alarms));
+    }
+
+    @Override
+    public Upkeep beginUpkeep(Proposer leader) {
+        return new LeaderUpkeep(node, this, applied, leader);
+    }
+}

@@ -1,0 +1,92 @@
+package io.balsa.role.replica;
+
+import io.balsa.machine.version.RecordedSchemas;
+import io.balsa.machine.version.SupportedVersions;
+import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.reply.MachineVersion;
+import io.balsa.role.state.Node;
+import io.balsa.storage.ReplicaFiles;
+import java.util.List;
+import java.util.Optional;
+
+/** Which versions of the state machines the members support. The cluster runs the newest that all of them do. */
+final class MachineVersions {
+    private final Node node;
+    private final PeerReplicas others;
+    private final FormatLevels levels;
+    private final SupportedVersions supported;
+    private final RecordedSchemas schemas;
+
+    /** @throws io.balsa.storage.FolderRefusedException when the log has a version that the machines do not support */
+    MachineVersions(Node node, PeerReplicas others, FormatLevels levels, LocalReplica.Code code, ReplicaFiles files) {
+        this.node = node;
+        this.others = others;
+        this.levels = levels;
+        this.supported = code.supported();
+        node.log()
+                .configurationsFrom(node.logCompaction().last().index())
+                .forEach(next -> supported.require(next.decisions()));
+        if (levels.own().agreed() < FormatLevel.FOURTH
+                && !supported.atOldest(Decisions.NONE).versions().isEmpty()) {
+            throw new IllegalArgumentException("a state machine that does not support version 1 needs format level "
+                    + FormatLevel.FOURTH + ": remove raft.format-level");
+        }
+        this.schemas = new RecordedSchemas(code.machine(), files);
+        Decisions decisions = node.log().configuration().decisions();
+        schemas.judgeTypes(
+                        Optional.of(decisions).filter(any -> node.log().last().index() > 0),
+                        node.settings().membership().join())
+                .forEach(warning -> node.logger().warn("{}: {}", node.id(), warning));
+        schemas.save(decisions);
+    }
+
+    /** The versions that this server supports, and those that it runs. */
+    List<MachineVersion> running() {
+        return supported.running(node.committedConfiguration().decisions());
+    }
+
+    /** Records the schemas of the committed versions, with which the next start compares its code. */
+    void saveSchemas() {
+        schemas.save(node.committedConfiguration().decisions());
+    }
+
+    /** Whether the peer has said that its state machines do not support the cluster's versions yet. */
+    boolean isBehind(NodeId peer) {
+        return others.of(peer)
+                .filter(other -> new SupportedVersions(other.versions())
+                        .isBehind(node.configuration().decisions()))
+                .isPresent();
+    }
+
+    /**
+     * Returns the first configuration of a new cluster, at its format level. A state machine that does not support
+     * version 1 needs level 4, which names versions, even if not all members have been heard yet.
+     */
+    Configuration first(Configuration members) {
+        Decisions first = supported.atOldest(Decisions.NONE);
+        int lowest = first.versions().isEmpty() ? FormatLevel.FIRST : FormatLevel.FOURTH;
+        return members.atFormatLevel(Math.max(lowest, levels.agreed())).with(first);
+    }
+
+    /**
+     * Returns the configuration with the newest versions that all members support, if those are newer. A silent member
+     * may be starting with other code than it has named, so the leader waits for it.
+     */
+    Optional<Configuration> raised(Configuration now) {
+        if (!supported.isAheadOf(now.decisions()) || !node.memberStatus().isVoter()) {
+            return Optional.empty();
+        }
+        if (now.formatLevel() < FormatLevel.FOURTH || levels.agreed() < FormatLevel.FOURTH) {
+            return Optional.empty();
+        }
+        List<SupportedVersions> ofOthers = others.ofMembers().values().stream()
+                .map(other -> new SupportedVersions(other.versions()))
+                .toList();
+        Decisions next = supported.sharedWith(ofOthers, now.decisions());
+        boolean newer = ofOthers.size() == now.members().size() - 1 && !next.equals(now.decisions());
+        return newer ? Optional.of(now.with(next)) : Optional.empty();
+    }
+}

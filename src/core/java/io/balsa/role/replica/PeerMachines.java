@@ -1,0 +1,185 @@
+package io.balsa.role.replica;
+
+import io.balsa.machine.HostedMachines;
+import io.balsa.machine.StateMachine;
+import io.balsa.machine.apply.Applier;
+import io.balsa.model.MachineAddress;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.Digests;
+import io.balsa.protocol.reply.MachineVersion;
+import io.balsa.role.state.Node;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares which state machines the members have. A server that lacks a named machine ignores the commands for it, so
+ * requests for that machine wait while only some voters have it. If such a server was down, commands for the machine
+ * may be in its log all the same. It then takes no snapshot, so that it can replay them when it is started with the
+ * machine.
+ *
+ * <p>A server whose main machine differs from that of the majority behaves as if suspended. The others go on, because
+ * one wrong node must not stop the whole cluster.
+ */
+final class PeerMachines {
+    private static final String BUILT_IN = "balsa.";
+
+    /**
+     * The name of the built-in key-value machine. It has a section of its own in snapshots exactly when the main
+     * machine is not the key-value store, so that section shows that the program has its own main machine.
+     */
+    private static final String KEYS = "balsa.keys";
+
+    private final Node node;
+    private final PeerReplicas others;
+    private final List<String> own;
+
+    /**
+     * The named machines that are typed. An older version of Balsa does not list its machines in its greetings, but it
+     * does list the versions of the typed ones.
+     */
+    private final List<String> typed;
+
+    private Set<String> paused = Set.of();
+    private Set<String> missing = Set.of();
+    private Optional<Alarm> alarm = Optional.empty();
+
+    PeerMachines(Node node, PeerReplicas others, StateMachine all) {
+        this.node = node;
+        this.others = others;
+        HostedMachines machines = HostedMachines.of(all);
+        this.own = Stream.concat(
+                        machines.sections().containsKey(KEYS) ? Stream.of(Digests.MAIN) : Stream.empty(),
+                        machines.names().stream().filter(name -> !name.isEmpty() && !name.startsWith(BUILT_IN)))
+                .toList();
+        this.typed = machines.versioned().entrySet().stream()
+                .filter(one -> !one.getKey().equals(Digests.MAIN)
+                        && one.getValue().withSchemas().isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the names of the machines that are not Balsa's own, with {@link Digests#MAIN} for the main one. */
+    List<String> own() {
+        return own;
+    }
+
+    /** Compares with the last greetings. A member that has sent none counts as equal. */
+    void compare() {
+        SortedMap<NodeId, List<String>> members = new TreeMap<>();
+        others.ofMembers().forEach((id, replica) -> members.put(id, namedBy(replica, own, typed)));
+        if (alarm.isEmpty() && Collections.frequency(members.values(), own) == members.size()) {
+            return; // they were equal and still are, as after nearly every greeting
+        }
+        members.put(node.id(), own);
+        Set<String> nowPaused = new HashSet<>();
+        List<String> problems = new ArrayList<>();
+        for (String name :
+                members.values().stream().flatMap(List::stream).collect(Collectors.toCollection(TreeSet::new))) {
+            Set<NodeId> differing = those(members, name, !own.contains(name));
+            if (!differing.isEmpty()) {
+                problems.add(problem(name, those(members, name, true), those(members, name, false)));
+            }
+            if (mustWait(name, differing)) {
+                nowPaused.add(name);
+            }
+        }
+        paused = nowPaused;
+        alarm = problems.isEmpty() ? Optional.empty() : Optional.of(alarm(problems));
+        Set<String> nowMissing = members.values().stream()
+                .flatMap(List::stream)
+                .filter(name -> !name.equals(Digests.MAIN) && !own.contains(name))
+                .collect(Collectors.toUnmodifiableSet());
+        if (!nowMissing.equals(missing)) {
+            missing = nowMissing;
+            node.workers().applier().tell(new Applier.MachinesMissing(missing));
+        }
+    }
+
+    /**
+     * Returns the machines that a peer has. A peer of an older version does not list them. It is taken to have the same
+     * machines as this server, except the typed ones for which it names no version.
+     */
+    static List<String> namedBy(Hello.Replica peer, List<String> own, List<String> typed) {
+        if (peer.machines().isPresent()) {
+            return peer.machines().get();
+        }
+        List<String> versioned =
+                peer.versions().stream().map(MachineVersion::machine).toList();
+        return own.stream()
+                .filter(name -> !typed.contains(name) || versioned.contains(name))
+                .toList();
+    }
+
+    /** Returns whether this server's main machine is not that of a majority. */
+    boolean hasWrongMain() {
+        return paused.contains(Digests.MAIN);
+    }
+
+    private static Set<NodeId> those(SortedMap<NodeId, List<String>> members, String name, boolean have) {
+        return members.keySet().stream()
+                .filter(id -> members.get(id).contains(name) == have)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean mustWait(String name, Set<NodeId> differing) {
+        if (!name.equals(Digests.MAIN)) {
+            // A voter that lacks the machine but is down does not make requests wait: it will keep the commands in its
+            // log.
+            return differing.stream()
+                    .filter(node.configuration()::isVoter)
+                    .anyMatch(voter -> !own.contains(name) || !node.peers().isQuiet(voter));
+        }
+        Set<NodeId> equal = new HashSet<>(node.configuration().members().keySet());
+        return equal.removeAll(differing) && !node.configuration().isQuorum(equal);
+    }
+
+    private static String problem(String name, Set<NodeId> with, Set<NodeId> without) {
+        return name.equals(Digests.MAIN)
+                ? "the main machine is the key-value store on " + without + ", and another one on " + with
+                : "the machine " + name + " runs on " + with + " and not on " + without + ", so its requests wait";
+    }
+
+    private static Alarm alarm(List<String> problems) {
+        return new Alarm(
+                Alarm.MACHINES_DIFFER,
+                true,
+                String.join("; ", problems),
+                "start all nodes with the same machines, as raft.state-machine and raft.machines name them");
+    }
+
+    Optional<Alarm> alarm() {
+        return alarm;
+    }
+
+    /** Returns whether a request has a command or query for a machine whose requests wait. */
+    boolean pauses(ClientRequest request) {
+        if (paused.isEmpty()) {
+            return false;
+        } else if (request instanceof ClientRequest.Submit submit) {
+            return isAnyPaused(submit.commands());
+        } else if (request instanceof ClientRequest.Bundle bundle) {
+            return isAnyPaused(bundle.commands());
+        }
+        return request instanceof ClientRequest.Query query && isAnyPaused(query.queries());
+    }
+
+    private boolean isAnyPaused(byte[][] messages) {
+        return Stream.of(messages)
+                .filter(MachineAddress::isIn)
+                .map(MachineAddress::name)
+                .anyMatch(paused::contains);
+    }
+}

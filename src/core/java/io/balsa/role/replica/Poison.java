@@ -1,0 +1,123 @@
+package io.balsa.role.replica;
+
+import io.balsa.machine.apply.Applier;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.role.state.Node;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Whether this server is <em>blocked</em>, because its state machine fails on a command, and which commands it skips. A
+ * blocked server still has a sound, if old, state. As a leader it hands over to a voter that got past the command.
+ */
+final class Poison {
+    private final Node node;
+    private final PeerReplicas others;
+    private Local.Blocked blocked = Local.Blocked.NO_MORE;
+    private List<Long> skipped = List.of();
+
+    Poison(Node node, PeerReplicas others) {
+        this.node = node;
+        this.others = others;
+    }
+
+    void onFinding(Local.Blocked now) {
+        blocked = now;
+    }
+
+    boolean isBlocked() {
+        return index() != 0;
+    }
+
+    /** The index of the command that the state machine fails on; 0 when there is none. */
+    long index() {
+        return blocked.index();
+    }
+
+    /** Whether this server is blocked, and another member is up, sound, and has applied the command. */
+    boolean isOvertaken() {
+        return isBlocked()
+                && others.otherMembers()
+                        .filter(member -> !node.peers().isQuiet(member))
+                        .flatMap(member -> others.of(member).stream())
+                        .anyMatch(other -> !other.suspended() && other.appliedIndex() >= index());
+    }
+
+    /**
+     * Tells the applier which commands the newest committed configuration skips. The applier must learn that ahead of
+     * time, because the entry that orders a skip comes after the command in the log.
+     */
+    void announceSkipped(long commitIndex) {
+        if (node.configuration().decisions().skipped().equals(skipped)) {
+            return; // the common case, and this runs for every commit
+        }
+        List<Long> committed =
+                node.log().configurationAt(commitIndex).decisions().skipped();
+        if (!committed.equals(skipped)) {
+            skipped = committed;
+            node.workers().applier().tell(new Applier.Skip(committed));
+        }
+    }
+
+    /**
+     * Tells the applier at once which commands the leader skips. The log of a server that was away may end between such
+     * a command and the entry that says so.
+     */
+    void follow(NodeId leader) {
+        Optional.ofNullable(others.ofMembers().get(leader))
+                .map(Hello.Replica::skipped)
+                .filter(indexes -> !indexes.isEmpty())
+                .ifPresent(indexes -> node.workers().applier().tell(new Applier.Skip(indexes)));
+    }
+
+    /**
+     * Returns why a command must not be skipped; empty if it may be. It may be skipped only if a majority fails on it
+     * and no member is known to have applied it.
+     */
+    Optional<String> objectionToSkipping(long index, Hello.Replica own) {
+        SortedMap<NodeId, Hello.Replica> members = others.ofMembers();
+        members.put(node.id(), own);
+        Set<NodeId> waiting = having(members, member -> member.poisonIndex() == index && index > 0);
+        waiting.removeIf(member -> !member.equals(node.id()) && node.peers().isQuiet(member));
+        Set<NodeId> past = having(members, member -> member.appliedIndex() >= index && !member.suspended());
+        if (waiting.isEmpty()) {
+            return Optional.of(
+                    "no member waits at index " + index + "; client.sh diagnose says whether one waits, and where");
+        }
+        if (!past.isEmpty()) {
+            return Optional.of(past + " applied the command at index " + index + ", so it cannot be skipped; restart "
+                    + waiting + " with their code, or run client.sh refill for each");
+        }
+        return node.configuration().isQuorum(waiting)
+                ? Optional.empty()
+                : Optional.of("only " + waiting + " failed at index " + index
+                        + " again; start a majority of the voters, and wait until they do");
+    }
+
+    private static Set<NodeId> having(Map<NodeId, Hello.Replica> members, Predicate<Hello.Replica> condition) {
+        SortedMap<NodeId, Hello.Replica> matching = new TreeMap<>(members);
+        matching.values().removeIf(condition.negate());
+        return matching.keySet();
+    }
+
+    Optional<Alarm> alarm() {
+        return isBlocked()
+                ? Optional.of(new Alarm(Alarm.POISON_COMMAND, true, blocked.problem(), nextStep()))
+                : Optional.empty();
+    }
+
+    private String nextStep() {
+        return isOvertaken()
+                ? "other members got past it: restart this node with their code, or run client.sh refill " + node.id()
+                : "restart the nodes with fixed code; or look at the command with client.sh log show --entry " + index()
+                        + ", and run client.sh log skip " + index();
+    }
+}

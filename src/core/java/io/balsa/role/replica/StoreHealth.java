@@ -1,0 +1,115 @@
+package io.balsa.role.replica;
+
+import io.balsa.machine.apply.Applier;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.role.state.Node;
+import java.util.Optional;
+
+/** The problems with the files of this server's state and snapshots that still leave the state usable. */
+final class StoreHealth {
+    private final Node node;
+    private boolean full;
+    private int damages;
+    private long damagedSnapshot = -1;
+
+    /**
+     * The machine whose state could not be read back, so that no snapshot was taken, and the index of the newest
+     * snapshot at that time.
+     */
+    private String unreadableMachine = "";
+
+    private long unreadableAfter = -1;
+
+    StoreHealth(Node node) {
+        this.node = node;
+    }
+
+    /** Whether the disk has too little room for the state on disk. */
+    boolean isFull() {
+        return full;
+    }
+
+    /** How many damaged files were found since the start. */
+    int damages() {
+        return damages;
+    }
+
+    void countDamage() {
+        damages++;
+    }
+
+    /** The index of the newest snapshot if a file of it is damaged, so that another must replace it; otherwise -1. */
+    long damagedSnapshot() {
+        return damagedSnapshot == node.logCompaction().last().index() ? damagedSnapshot : -1;
+    }
+
+    /**
+     * Notes whether the disk has too little room for the state. If so, takes a snapshot, because that frees the log and
+     * the files that only the previous snapshot still needs.
+     */
+    void onRoom(Local.StoreFull room) {
+        full = room.full();
+        node.setStateFull(full);
+        if (full) {
+            node.logCompaction().compact();
+            node.workers().applier().tell(new Applier.TakeSnapshot());
+        }
+    }
+
+    void onUnreadable(Local.StateUnreadable found) {
+        unreadableMachine = found.machine();
+        unreadableAfter = node.logCompaction().last().index();
+    }
+
+    void onSnapshotDamaged(Local.SnapshotDamaged found) {
+        if (damagedSnapshot() < 0) {
+            countDamage();
+            damagedSnapshot = node.logCompaction().last().index();
+            node.logger()
+                    .warn("{} replaces a snapshot with a damaged file; check its disk: {}", node.id(), found.problem());
+        }
+    }
+
+    /** Returns the alarm for a lost data folder. It lasts until the process ends. */
+    Optional<Alarm> folderAlarm() {
+        return node.workers()
+                .storage()
+                .loss()
+                .map(loss -> new Alarm(
+                        Alarm.FOLDER_LOST,
+                        true,
+                        node.id() + " takes no entries and does not vote, because its data folder "
+                                + node.settings().dataDir() + " is lost: " + loss,
+                        "run client.sh backup save FILE before you stop any node, then see A lost data folder in"
+                                + " monitoring.md"));
+    }
+
+    Optional<Alarm> roomAlarm() {
+        if (!full) {
+            return Optional.empty();
+        }
+        return Optional.of(new Alarm(
+                Alarm.STORE_FULL,
+                true,
+                node.id() + " takes no entries, because its disk has too little room for the state on disk",
+                "free space in " + node.settings().dataDir() + ", or make the disk larger"));
+    }
+
+    /**
+     * Returns the alarm for a state that would not come back from a snapshot. It ends with the next snapshot. The alarm
+     * does not name the cause, which may quote a value of the state, because every client may read alarms. The node's
+     * log has the cause.
+     */
+    Optional<Alarm> snapshotAlarm() {
+        if (unreadableAfter != node.logCompaction().last().index()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Alarm(
+                Alarm.SNAPSHOT_REFUSED,
+                false,
+                node.id() + " keeps its whole log, because the state of the machine " + unreadableMachine
+                        + " would not come back from a snapshot",
+                "the log of the node names the field: replace its value, or mark it as transient if it is a cache"));
+    }
+}

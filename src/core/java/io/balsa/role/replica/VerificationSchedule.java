@@ -1,0 +1,100 @@
+package io.balsa.role.replica;
+
+import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
+import io.balsa.model.Payload;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.AdminReply.Begun;
+import io.balsa.role.state.Node;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Decides on a leader when all members digest their state: at intervals, after a refill, and for an operator. */
+final class VerificationSchedule {
+    /**
+     * For each time this many bytes were hashed while commands had to wait, the next comparison comes one second later.
+     */
+    private static final long BLOCKING_BYTES_PER_SECOND = 100_000;
+
+    private final Node node;
+    private final DigestCheck digestCheck;
+    private final Predicate<Payload> propose;
+
+    /** The last entry of this term that asked for digests; 0 before the first. */
+    private long verifyIndex;
+
+    private long verifiedAt;
+    private boolean anyRefilled;
+
+    /**
+     * The first comparison comes after half an interval, because a new leader often follows a restart.
+     *
+     * @param propose appends an entry, and returns false when the leader accepts none now
+     */
+    VerificationSchedule(Node node, DigestCheck digestCheck, Predicate<Payload> propose) {
+        this.node = node;
+        this.digestCheck = digestCheck;
+        this.propose = propose;
+        this.verifiedAt =
+                node.clock().now() - node.settings().replica().verifyInterval().toNanos() / 2;
+    }
+
+    /** A member is being refilled, so the next comparison does not wait for the interval. */
+    void onRefill() {
+        anyRefilled = true;
+    }
+
+    /** @param others the members that are heard */
+    void tick(Map<NodeId, Hello.Replica> others) {
+        if (isComparisonDue(others) && mayCompare()) {
+            compare();
+        }
+    }
+
+    /** An operator asks for a comparison now. */
+    Begun verify(AdminRequest request, long poisonIndex) {
+        if (node.configuration().formatLevel() < FormatLevel.FOURTH) {
+            return Answers.refused(request, Answers.OLD_FORMATS);
+        }
+        if (poisonIndex != 0) {
+            return Answers.refused(
+                    request, "the state machine fails at index " + poisonIndex + "; run client.sh diagnose");
+        }
+        return mayCompare() && compare() ? Answers.begun(request, verifyIndex) : Answers.notReady(request);
+    }
+
+    /**
+     * Whether the next comparison is due. An idle cluster is compared only once, and again when a member has lost its
+     * digests through a restart or a refill.
+     */
+    private boolean isComparisonDue(Map<NodeId, Hello.Replica> others) {
+        Duration interval = node.settings().replica().verifyInterval();
+        Duration pause = interval.plusSeconds(digestCheck.digested().blockingBytes() / BLOCKING_BYTES_PER_SECOND);
+        if (others.isEmpty()
+                || interval.isZero()
+                || (!anyRefilled && node.clock().isWithin(pause, verifiedAt))) {
+            return false;
+        }
+        return node.log().last().index() > verifyIndex
+                || others.values().stream()
+                        .anyMatch(other -> other.appliedIndex() >= verifyIndex
+                                && other.digests().index() < verifyIndex);
+    }
+
+    private boolean mayCompare() {
+        return node.committedConfiguration().formatLevel() >= FormatLevel.FOURTH
+                && digestCheck.digested().digests().index() >= verifyIndex;
+    }
+
+    private boolean compare() {
+        boolean appended = propose.test(new Payload.Verify());
+        if (appended) {
+            verifyIndex = node.log().last().index();
+            verifiedAt = node.clock().now();
+            anyRefilled = false;
+        }
+        return appended;
+    }
+}
