@@ -14,7 +14,7 @@
  *               other packages that they need. The core's jar has these classes too; config.JarVersions refuses a
  *               mix of two versions
  * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
- *               protocol, role, replica, discovery, journal, storage, store, machine, client, config, tls, transport,
+ *               protocol, role, shard, startup, journal, storage, store, machine, client, config, tls, transport,
  *               threads, platform, trace, measure, monitor, warmup, node; typed (machines of records); and the
  *               machines kv and lock; shard (several groups in one node)
  * src/rocksdb   the engine for state on disk (rocksdb); no other module has native code
@@ -90,7 +90,7 @@
  *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.membership.Reconfiguration; role.membership.CatchUp says when it
  *                                               has caught up, model.Configuration#isLearner who is one
- *   numbered nodes found a cluster, or join it  role.discovery.Founding; role.discovery.Joining asks, role.discovery.JoinRequests
+ *   numbered nodes found a cluster, or join it  role.discovery has Founding; Joining asks, JoinRequests
  *                                               answers; config.DiscoveryReader finds the node's name
  *
  * Disk and snapshots
@@ -107,14 +107,16 @@
  *   backup, restore and forced recovery         storage.offline.Backup, storage.offline.ForcedConfiguration
  *   a running cluster sends a backup            client.BackupDownload, role.read.BackupAwaitingIndex,
  *                                               journal.BackupSender
- *   a restored log begins a generation          role.replica.NextGeneration chooses it, machine.apply.Generations applies it
+ *   a restored log begins a generation          role.replica.NextGeneration chooses it,
+ *                                               machine.apply.Generations applies it
  *   what must not change on disk                the files listed in the package-info of storage; the tests in released
  *
  * State on disk; the package-info of store has the overview
  *   a write reaches the engine                  store.Space, store.BufferedStore, store.EngineWriter
  *   a snapshot gets its files                   store.Checkpoint, storage.FilePool; freed by storage.SnapshotRetention
  *   a follower skips the files that it has      storage.PackedSnapshot, storage.IncomingFiles
- *   a file is damaged, or room is short         machine.disk has StoreHost and StoreFileCheck; role.replica.Refill#onDamage
+ *   a file is damaged, or room is short         machine.disk has StoreHost and StoreFileCheck;
+ *                                               role.replica.Refill#onDamage
  *   a query runs on another thread              machine.query.BackgroundQueries
  *   the key-value store moves to disk or back   kv.Placement; role.replica.Quotas says which quota applies
  *
@@ -127,7 +129,7 @@
  *   a session ends                              machine.session.Sessions: closed or expired; SessionLimits: too many
  *   a full state refuses a write                machine.quota.Quota, with the sizes of each machine.Sized; the
  *                                               default is in config.HeapDefaults
- *   replicas are compared, one is suspended     replica has the overview; machine.replica.Digester,
+ *   replicas are compared, one is suspended     role.replica has the overview; machine.replica.Digester,
  *                                               role.replica.DigestCheck
  *   a state machine throws an exception         machine.replica.PoisonCommands; role.replica.Poison
  *   a state machine gets its next version       role.replica.MachineVersions#raised decides; in machine.version,
@@ -168,7 +170,7 @@
  *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck
  *   a pod stops, leaves or joins again          cli.AwaitStopVerb with cli.pod.StopRule and cli.pod.ShrinkRule;
  *                                               cli.AwaitVoteVerb; cli.pod.Pod asks Kubernetes
- *   an operator verifies, refills or skips      client.ReplicaAdmin, for client.Admin, the verbs and the routes
+ *   an operator changes or verifies a cluster   client.Administration, for client.Admin, the verbs and the routes
  *   a test simulates a user's machine           testkit.Simulation, sim.machine.MachineRun, sim.replay.ReplayChecks
  *   a test checks timers, waiters and events    testkit.MachineTestKit; in a simulation sim.effects.EffectModel
  *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter

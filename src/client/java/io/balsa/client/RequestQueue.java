@@ -12,6 +12,7 @@ import io.balsa.client.delivery.SingleRequest;
 import io.balsa.client.delivery.UrgentRequests;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.Request;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.Urgency;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,6 +39,7 @@ public final class RequestQueue {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicReference<Call> newest = new AtomicReference<>();
     private final CallGathering gathering = new CallGathering(CallGathering.LONGEST, this::wakeIfNeeded);
+    private volatile Target target = new Target("", "");
     private volatile Runnable waker = () -> {};
     private volatile String closedReason = IN_ORDER;
     private volatile boolean closingInOrder;
@@ -311,5 +313,14 @@ public final class RequestQueue {
             sendQueue.add(oldest);
             oldest = after;
         }
+    }
+
+    /** Notes whom the client was opened for. A name is empty if the client takes it from the first answer. */
+    void setTarget(Target opened) {
+        target = opened;
+    }
+
+    Target target() {
+        return target;
     }
 }

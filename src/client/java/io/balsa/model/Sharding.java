@@ -41,6 +41,16 @@ public record Sharding(List<ShardLayout> layouts, List<NodeId> drained, Optional
                 .findFirst();
     }
 
+    /** Whether a node has a shard, or is to get one. */
+    public boolean hasShardsOn(NodeId node) {
+        return layouts.stream().anyMatch(layout -> layout.countOn(node) > 0);
+    }
+
+    /** Returns the main group's part of a node's quotas. */
+    public double shareOfMain() {
+        return layouts.isEmpty() ? 1 : SHARE_OF_MAIN;
+    }
+
     public List<ShardSet> sets() {
         return layouts.stream().map(ShardLayout::set).toList();
     }

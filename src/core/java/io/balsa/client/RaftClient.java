@@ -221,6 +221,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
      * @param requestQueue a queue that no other client uses
      */
     public static Behavior<Command> create(Setup setup, RequestQueue requestQueue) {
+        requestQueue.setTarget(setup.target());
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             RaftClient client = new RaftClient(context, timers, setup, requestQueue);
             client.actor.start();

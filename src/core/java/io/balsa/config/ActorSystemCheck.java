@@ -1,8 +1,8 @@
 package io.balsa.config;
 
-import io.balsa.config.system.IncompatibleLibrariesException;
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
+import io.balsa.config.system.IncompatibleLibrariesException;
 import io.balsa.model.PeerAddress;
 import io.balsa.platform.PekkoVersions;
 import io.balsa.threads.QueuedLogger;

@@ -104,14 +104,14 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
         } catch (StorageFullException full) {
             if (!chunk.snapshot().equals(reportedTooLarge)) {
                 reportedTooLarge = chunk.snapshot();
-                ActorLog.always(getContext().getLog())
+                ActorLog.always(getContext().getLog(), getContext())
                         .warn(
                                 "no room for the leader's snapshot up to {}; free space in raft.data-dir",
                                 chunk.snapshot());
             }
             return false;
         } catch (CorruptionException damaged) {
-            ActorLog.always(getContext().getLog())
+            ActorLog.always(getContext().getLog(), getContext())
                     .warn("a part of the leader's snapshot is needed again: {}", damaged.getMessage());
             return false;
         }
@@ -124,7 +124,8 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
         try {
             return Optional.of(store.accept(incoming.orElseThrow(), keep));
         } catch (CorruptionException damaged) {
-            ActorLog.always(getContext().getLog()).warn("the leader's snapshot is rejected: {}", damaged.getMessage());
+            ActorLog.always(getContext().getLog(), getContext())
+                    .warn("the leader's snapshot is rejected: {}", damaged.getMessage());
             incoming = Optional.empty();
             return Optional.empty();
         }

@@ -8,6 +8,8 @@ import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.SnapshotPart;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -151,5 +153,15 @@ public final class HostedMachines {
         } else {
             readers.apply(main).read(in);
         }
+    }
+
+    /** Reads a snapshot of format level 3 or later to its end, and returns the names of its {@link #sections}. */
+    public static List<String> sectionsIn(InputStream snapshot) throws IOException {
+        List<String> names = new ArrayList<>();
+        SectionFile.read(snapshot, name -> {
+            names.add(name);
+            return content -> content.transferTo(OutputStream.nullOutputStream());
+        });
+        return names;
     }
 }

@@ -31,22 +31,16 @@ public final class Health {
      */
     private static final Set<String> NOT_SERVING = Set.of(Alarm.REPLICA_SUSPENDED, Alarm.POISON_COMMAND);
 
-    private static final Duration LONGEST_STALL = Duration.ofSeconds(10);
-
     private final Duration maxSilence;
     private final long maxLag;
     private final LongSupplier clock;
     private final CatchUpCheck catchUp;
+    private final ApplyProgress progress = new ApplyProgress();
     private volatile boolean full;
     private boolean knowsLeader;
 
     /** When the node last ceased to know a leader, ns. */
     private long leaderLostAt;
-
-    /** The applied index at which entries were seen waiting, or -1; and when that was first seen, ns. */
-    private long waitingAt = -1;
-
-    private long waitingSince;
 
     /**
      * @param maxSilence how long a leader may be silent before it counts as lost, and how long an election may take
@@ -115,8 +109,8 @@ public final class Health {
                 leader.ok() ? catchUp.ask(status, sources) : CompletableFuture.completedFuture(Optional.empty());
         return behind.thenApply(why -> Stream.of(
                         Stream.of(leader, applied(status, why), storage(status), replica(status)),
-                        sources.refusal().stream().map(reason -> new Check("admitted", false, reason)),
-                        membership(status).stream().map(reason -> new Check("member", false, reason)))
+                        sources.refusal().stream().map(reason -> GroupCheck.ADMITTED.result(false, reason)),
+                        membership(status).stream().map(reason -> GroupCheck.MEMBER.result(false, reason)))
                 .flatMap(checks -> checks)
                 .toList());
     }
@@ -149,8 +143,7 @@ public final class Health {
                 .filter(Alarm::critical)
                 .map(Alarm::name)
                 .toList();
-        return new Check(
-                "alarms",
+        return GroupCheck.ALARMS.result(
                 critical.isEmpty(),
                 critical.isEmpty() ? "no critical alarm is raised" : "raised: " + String.join(", ", critical));
     }
@@ -162,16 +155,10 @@ public final class Health {
      * @param now ns
      */
     public synchronized Check progress(Status status, long now) {
-        boolean waiting = status.last().index() > status.applied();
-        if (!waiting || status.applied() != waitingAt) {
-            waitingAt = waiting ? status.applied() : -1;
-            waitingSince = now;
-        }
-        Duration stall = Duration.ofNanos(now - waitingSince);
-        return stall.compareTo(LONGEST_STALL) < 0
-                ? new Check("progress", true, "it applies its entries")
-                : new Check(
-                        "progress", false, "entry " + (waitingAt + 1) + " has waited for " + stall.toSeconds() + " s");
+        return progress.stall(status.last().index(), status.applied(), now)
+                .map(stall -> GroupCheck.PROGRESS.result(
+                        false, "entry " + (status.applied() + 1) + " has waited for " + stall.toSeconds() + " s"))
+                .orElse(GroupCheck.PROGRESS.result(true, "it applies its entries"));
     }
 
     /** Returns the alarms for readers without a token. The exception of a state machine may quote a command. */
@@ -189,8 +176,8 @@ public final class Health {
         return status.alarms().stream()
                 .filter(alarm -> NOT_SERVING.contains(alarm.name()))
                 .findFirst()
-                .map(alarm -> new Check("replica", false, "it has the alarm " + alarm.name()))
-                .orElse(new Check("replica", true, "its state machine is neither suspended nor blocked"));
+                .map(alarm -> GroupCheck.REPLICA.result(false, "it has the alarm " + alarm.name()))
+                .orElse(GroupCheck.REPLICA.result(true, "its state machine is neither suspended nor blocked"));
     }
 
     private static Optional<String> membership(Status status) {
@@ -199,18 +186,18 @@ public final class Health {
 
     private Check leader(Status status) {
         if (leads(status)) {
-            return new Check(
-                    "leader", status.quorum(), "it leads, and hears " + (status.quorum() ? "a" : "no") + " majority");
+            return GroupCheck.LEADER.result(
+                    status.quorum(), "it leads, and hears " + (status.quorum() ? "a" : "no") + " majority");
         }
         if (status.leader().isEmpty()) {
             boolean electing = isElecting();
-            return new Check("leader", electing, electing ? "an election has just begun" : "no leader is known");
+            return GroupCheck.LEADER.result(electing, electing ? "an election has just begun" : "no leader is known");
         }
         String id = status.leader().get();
         long contact = peer(status, id).map(Peer::lastContactMs).orElse(-1L);
         boolean heard = contact >= 0 && contact <= maxSilence.toMillis();
         String when = contact < 0 ? "not been heard yet" : "been heard " + contact + " ms ago";
-        return new Check("leader", heard, "the leader " + id + " has " + when);
+        return GroupCheck.LEADER.result(heard, "the leader " + id + " has " + when);
     }
 
     /** Whether the node had a leader a moment ago. The event of the loss may come after the status that shows it. */
@@ -229,8 +216,7 @@ public final class Health {
 
     private Check applied(Status status, Optional<String> behind) {
         long lag = Math.max(0, status.commitIndex() - status.applied());
-        return new Check(
-                "applied",
+        return GroupCheck.APPLIED.result(
                 behind.isEmpty() && lag <= maxLag,
                 behind.orElse(lag + " entries are committed and not applied, of at most " + maxLag));
     }
@@ -242,11 +228,12 @@ public final class Health {
 
     private Check storage(Status status) {
         if (status.alarms().stream().anyMatch(alarm -> alarm.name().equals(Alarm.FOLDER_LOST))) {
-            return new Check("storage", false, "the data folder is lost");
+            return GroupCheck.STORAGE.result(false, "the data folder is lost");
         }
         if (isStoreFull(status)) {
-            return new Check("storage", false, "the disk has too little room for the state on disk");
+            return GroupCheck.STORAGE.result(false, "the disk has too little room for the state on disk");
         }
-        return new Check("storage", !full, full ? "the disk has no room for more of the log" : "the disk has room");
+        return GroupCheck.STORAGE.result(
+                !full, full ? "the disk has no room for more of the log" : "the disk has room");
     }
 }

@@ -4,19 +4,27 @@ import io.balsa.InternalApi;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.ClassPath;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.Settings;
 import io.balsa.config.ShardSettings;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
+import io.balsa.machine.version.MachineCodes;
 import io.balsa.model.ShardSet;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.MachineCode;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.shard.LocalShards;
 import io.balsa.shard.NodeShards;
+import io.balsa.shard.ShardMachine;
+import io.balsa.storage.FolderRefusedException;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,7 +35,7 @@ import java.util.function.Supplier;
 public record ConfiguredShards(NodeConfig config, String classPath) {
     /** Returns the shards of {@code bin/node.sh}, where a set that names no machine is a key-value store. */
     public LocalShards orKeyValues() {
-        return create(set -> named(set).orElse(KeyValueMachine::new));
+        return create(false, set -> named(set).orElse(KeyValueMachine::new));
     }
 
     /** Returns the shards of a program, which must pass or name the machine of each set. */
@@ -38,30 +46,58 @@ public record ConfiguredShards(NodeConfig config, String classPath) {
             throw new IllegalArgumentException(
                     "machines are passed for the shards " + unknown + ": declare each of these sets in raft.shards");
         }
-        return create(set -> passed.containsKey(set.name())
-                ? passed.get(set.name())
-                : named(set).orElseThrow(() -> missing(set)));
+        return create(
+                true,
+                set -> passed.containsKey(set.name())
+                        ? passed.get(set.name())
+                        : named(set).orElseThrow(() -> missing(set)));
     }
 
-    private LocalShards create(Function<ShardSet, Supplier<? extends StateMachine>> factories) {
+    private LocalShards create(boolean ofProgram, Function<ShardSet, Supplier<? extends StateMachine>> factories) {
         ShardSettings settings = ShardSettings.of(config);
-        Map<ShardSet, Function<String, StateMachine>> machines = new HashMap<>();
-        Set<ShardSet> keyValues = new HashSet<>();
-        for (ShardSet set : settings.sets()) {
-            Supplier<? extends StateMachine> factory = factories.apply(set);
-            if (sample(set, factory) instanceof KeyValueMachine) {
-                keyValues.add(set);
-            }
-            machines.put(set, group -> CoordinationMachines.beside(factory.get()));
-        }
-        return new LocalShards(
-                config.settings(), new NodeShards(machines, keyValues, settings.zone()), System::nanoTime);
+        Map<ShardSet, ShardMachine> machines = new HashMap<>();
+        settings.sets().forEach(set -> machines.put(set, guarded(set, factories.apply(set), ofProgram)));
+        return new LocalShards(config.settings(), new NodeShards(machines, settings.zone()), System::nanoTime);
     }
 
-    /** Creates two machines now, so that a mistake fails the start and not the first move. */
+    /** Checks a sample now, so that a mistake fails this start, and not all nodes when they get their shards. */
+    private ShardMachine guarded(ShardSet set, Supplier<? extends StateMachine> factory, boolean ofProgram) {
+        Settings node = config.settings();
+        NamedMachines sample = CoordinationMachines.beside(sample(set, factory));
+        MachineClass type = new MachineClass(
+                key(set) + "." + ShardSettings.MACHINE,
+                config.actorSystemConfig().getValue(key(set)).origin(),
+                sample.main().getClass().getName());
+        MachineGuard guard = new MachineGuard(new TreeMap<>(Map.of(Digests.MAIN, type)), sample, ofProgram);
+        guard.missingEngine(node.store()).ifPresent(missing -> {
+            throw type.problem("cannot be used: " + missing);
+        });
+        judgeTypes(set, guard);
+        MachineCode code = MachineCodes.of(sample);
+        return new GuardedShardMachine(
+                node,
+                factory,
+                guard,
+                new Hello.SetMachine(
+                        set.name(), type.name(), !ofProgram && code.schemas().isEmpty(), code));
+    }
+
+    /** A version that a folder here has run must go on running. */
+    private void judgeTypes(ShardSet set, MachineGuard guard) {
+        GroupFolder folder = set.groups().stream()
+                .map(group -> GroupFolder.of(config.settings(), group))
+                .max(Comparator.comparing(GroupFolder::isOwn))
+                .orElseThrow();
+        try {
+            guard.judgeTypes(folder, Optional.empty());
+        } catch (FolderRefusedException refused) {
+            throw folder.naming(refused);
+        }
+    }
+
     private static StateMachine sample(ShardSet set, Supplier<? extends StateMachine> factory) {
-        StateMachine first = NamedMachines.of(factory.get()).main();
-        if (first == NamedMachines.of(factory.get()).main()) {
+        StateMachine first = factory.get();
+        if (NamedMachines.of(first).main() == NamedMachines.of(factory.get()).main()) {
             throw new IllegalArgumentException("the shards " + set.name()
                     + " would share one state machine: create a new one in each call, as Bank::new does");
         }

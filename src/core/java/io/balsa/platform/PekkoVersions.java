@@ -1,8 +1,8 @@
 package io.balsa.platform;
 
-import java.util.function.Function;
 import io.balsa.InternalApi;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.pekko.Version;
 import org.slf4j.LoggerFactory;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 @InternalApi
 public final class PekkoVersions {
     /** The versions of Pekko that Balsa is tested with, as its messages name them. */
-public static final String RANGE = "Pekko 1.1 to Pekko 1.7";
+    public static final String RANGE = "Pekko 1.1 to Pekko 1.7";
 
     /** Leads to every class of a node or a client. It is a name, because this package must not import it. */
     static final String FRONT_DOOR = "io.balsa.Raft";
@@ -47,15 +47,20 @@ public static final String RANGE = "Pekko 1.1 to Pekko 1.7";
 
     private PekkoVersions() {}
 
-/**
- * Checks the Pekko on the class path.
- *
- * @param refusal creates the exception from the reason, when Pekko is too old or lacks what Balsa uses
- */
-public static void requireSupported(Function<String, IllegalStateException> refusal) {
-if (IS_TESTED) { return; }
-if (OLDER.matcher(Version.current()).matches()) { throw refusal.apply(TOO_OLD.formatted(Version.current())); }
-requireComplete(Version.current(), Untested.MISSING, refusal); }
+    /**
+     * Checks the Pekko on the class path.
+     *
+     * @param refusal creates the exception from the reason, when Pekko is too old or lacks what Balsa uses
+     */
+    public static void requireSupported(Function<String, IllegalStateException> refusal) {
+        if (IS_TESTED) {
+            return;
+        }
+        if (OLDER.matcher(Version.current()).matches()) {
+            throw refusal.apply(TOO_OLD.formatted(Version.current()));
+        }
+        requireComplete(Version.current(), Untested.MISSING, refusal);
+    }
 
     /** Returns whether this Pekko has what {@link PekkoInternals.Streams} uses. */
     public static boolean streamsLink() {
@@ -77,7 +82,6 @@ requireComplete(Version.current(), Untested.MISSING, refusal); }
                 ? List.of("what Balsa cannot tell, because it cannot read its own class files")
                 : linkage.missing();
     }
-
 
     static void requireComplete(String version, List<String> missing, Function<String, IllegalStateException> refusal) {
         if (!missing.isEmpty()) {

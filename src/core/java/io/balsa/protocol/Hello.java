@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.Digests;
@@ -78,6 +79,7 @@ public record Hello(
      * @param machines the names of its state machines that are not Balsa's own; older versions do not send them
      * @param shards only in the main group of a node that declares shards
      * @param revision only in a shard that can vote: that of the newest order in the sender's folder
+     * @param schemas of its typed state machines; versions before 1.2.0 do not send them
      */
     public record Replica(
             long quotaBytes,
@@ -91,7 +93,8 @@ public record Hello(
             DiskQuota diskQuota,
             Optional<List<String>> machines,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeclaredShards> shards,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> revision) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> revision,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<MachineCode.Schema>> schemas) {
         /** The replica of a node that declares no shards. */
         public Replica(
                 long quotaBytes,
@@ -116,7 +119,13 @@ public record Hello(
                     diskQuota,
                     machines,
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
+        }
+
+        /** Empty if the sender's version is too old to say. */
+        public Optional<MachineCode> code() {
+            return schemas.flatMap(known -> machines.map(names -> new MachineCode(names, versions, known)));
         }
     }
 
@@ -129,6 +138,7 @@ public record Hello(
      * @param quotaBytes for the state on the heap of all its groups together; 0 for no limit
      * @param diskQuotaBytes the same for the state on disk
      * @param led the shards that it leads
+     * @param machines the state machine of each set; versions before 1.2.0 do not send them
      */
     public record DeclaredShards(
             List<ShardSet> sets,
@@ -136,11 +146,34 @@ public record Hello(
             List<String> stored,
             long quotaBytes,
             long diskQuotaBytes,
-            List<ShardReport> led) {
+            List<ShardReport> led,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<SetMachine>> machines) {
         public DeclaredShards {
             sets = List.copyOf(sets);
             stored = List.copyOf(stored);
             led = List.copyOf(led);
+        }
+
+        public Optional<SetMachine> machineOf(ShardSet set) {
+            return machines.orElse(List.of()).stream()
+                    .filter(machine -> machine.set().equals(set.name()))
+                    .findFirst();
+        }
+    }
+
+    /**
+     * The state machine that a node has for a set of shards.
+     *
+     * @param type the name of its class
+     * @param typeCounts whether another class is another state machine, as it is for an untyped one of {@code
+     *     bin/node.sh}
+     */
+    public record SetMachine(String set, String type, boolean typeCounts, MachineCode code) {
+        /** Does {@link MachineCode#differenceFrom}, and also compares the classes. */
+        public Optional<String> differenceFrom(SetMachine other, NodeId otherNode) {
+            return code.differenceFrom(other.code, otherNode)
+                    .or(() -> Optional.of("runs " + type + ", and " + otherNode + " runs " + other.type)
+                            .filter(any -> typeCounts && other.typeCounts && !type.equals(other.type)));
         }
     }
 

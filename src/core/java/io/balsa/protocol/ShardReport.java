@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
@@ -21,6 +22,8 @@ import java.util.function.BinaryOperator;
  * @param usedBytes the size of its state on the heap
  * @param diskBytes the size of its state on disk
  * @param alarms the names of its critical alarms
+ * @param replaying true while it applies the entries of earlier terms, so that its sizes may be too small
+ * @param obstacle why its move cannot go on without an operator, with the next step
  */
 @InternalApi
 public record ShardReport(
@@ -37,7 +40,9 @@ public record ShardReport(
         long generation,
         long usedBytes,
         long diskBytes,
-        List<String> alarms) {
+        List<String> alarms,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> replaying,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> obstacle) {
     public ShardReport {
         voters = List.copyOf(voters);
         silent = List.copyOf(silent);
@@ -61,18 +66,27 @@ public record ShardReport(
     }
 
     /**
-     * Chooses between two servers that both claim to lead a shard. Usually one of them has just been deposed. But
-     * it may be an old copy of a former replica, or a node that was recovered without need, and their terms say
-     * nothing.
+     * Chooses between two servers that both claim to lead a shard. Usually one of them has just been deposed. But it
+     * may be an old copy of a former replica, or have another history, and their terms say nothing. A recovered history
+     * goes before the one that it has given up, so that all nodes choose the same.
      *
      * @param followed the report that was chosen last
      */
     public static BinaryOperator<ShardReport> choice(Optional<ShardReport> followed) {
-        return BinaryOperator.maxBy(Comparator.comparing((ShardReport report) ->
-                        followed.flatMap(ShardReport::historyId).equals(report.historyId()))
+        Comparator<ShardReport> byRecovery = (one, other) -> Boolean.compare(one.replaces(other), other.replaces(one));
+        return BinaryOperator.maxBy(byRecovery
+                .thenComparing(
+                        report -> followed.flatMap(ShardReport::historyId).equals(report.historyId()))
                 .thenComparingLong(report -> report.order.revision())
                 .thenComparing(ShardReport::carriedOut)
                 .thenComparingLong(ShardReport::term));
+    }
+
+    /** Whether a forced recovery has given up the history of the other report for that of this one. */
+    private boolean replaces(ShardReport other) {
+        return position.isPresent()
+                && other.position.isPresent()
+                && position.get().history().replaces(other.position.get().history());
     }
 
     private Optional<Long> historyId() {

@@ -88,9 +88,7 @@ final class Candidate extends Role {
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {
-        if (!server.mayCampaign()) {
-            return PreCandidate.giveUp(server);
-        }
-        return PreCandidate.ask(server, "no server won the election of term " + node.currentTerm() + ", " + votes);
+        String reason = "no server won the election of term " + node.currentTerm() + ", " + votes;
+        return PreCandidate.goOn(server, () -> PreCandidate.ask(server, reason));
     }
 }

@@ -365,12 +365,9 @@ final class Follower extends Role {
     }
 
     private Behavior<RaftMessage> onTimeoutNow(TimeoutNow request) {
-        boolean able = node.memberStatus().isVoter()
-                && node.mayVote(true)
-                && server.mayCampaign()
-                && !node.isStorageFull()
-                && node.replica().eligibility(node.id()).mayLead();
-        if (!able) {
+        Optional<String> objection = server.candidacy().objection(true);
+        if (objection.isPresent()) {
+            node.logger().debug("{} does not take over from {}: {}", node.id(), request.from(), objection.get());
             return this;
         }
         finishPendingWork();
@@ -400,12 +397,7 @@ final class Follower extends Role {
     /** The election timer has fired (§5.2). */
     private Behavior<RaftMessage> onElectionTimeout() {
         node.replica().onLeaderLost();
-        boolean mayCampaign = node.memberStatus().mayCampaign()
-                && node.settings().membership().priority() != 0
-                && server.mayCampaign()
-                && !node.hasLostFolder()
-                && campaignTimer.isEligible();
-        if (!mayCampaign) {
+        if (server.candidacy().objection(false).isPresent() || campaignTimer.leavesItToOthers()) {
             finishPendingWork();
             node.clock().armElection();
             return this;

@@ -1,19 +1,26 @@
 package io.balsa.role;
 
 import io.balsa.InternalApi;
-import io.balsa.role.state.HostedShards;
+import io.balsa.role.replica.BarePlacement;
+import io.balsa.role.replica.Placement;
+import io.balsa.trace.RaftEvent;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * How a server shares its process with the servers of other Raft groups.
  *
  * @param dispatchers the section of the configuration that has the dispatchers of this server
+ * @param shardEvents takes the events of a shard, which subscribers of the event stream would take for those of the
+ *     main group; empty for the main group
  */
 @InternalApi
-public record Hosting(String dispatchers, HostedShards shards) {
+public record Hosting(String dispatchers, Placement.Factory placement, Optional<Consumer<RaftEvent>> shardEvents) {
     /** The only server of its process. */
-    static final Hosting ALONE = new Hosting("raft", HostedShards.NONE);
+    static final Hosting ALONE =
+            new Hosting("raft", (node, others, applied) -> new BarePlacement(node), Optional.empty());
 
     boolean isShard() {
-        return shards.shard().isPresent();
+        return shardEvents.isPresent();
     }
 }

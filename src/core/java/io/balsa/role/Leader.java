@@ -2,7 +2,6 @@ package io.balsa.role;
 
 import io.balsa.Consistency;
 import io.balsa.config.Settings.Timing;
-import io.balsa.role.discovery.JoinRequests;
 import io.balsa.model.Configuration;
 import io.balsa.model.Invariant;
 import io.balsa.model.NodeId;
@@ -20,6 +19,7 @@ import io.balsa.role.admin.LeaderInspection;
 import io.balsa.role.admin.StatusReport;
 import io.balsa.role.command.ClientPayloads;
 import io.balsa.role.command.Proposals;
+import io.balsa.role.discovery.JoinRequests;
 import io.balsa.role.election.CheckQuorum;
 import io.balsa.role.election.LeadershipTransfer;
 import io.balsa.role.membership.Reconfiguration;

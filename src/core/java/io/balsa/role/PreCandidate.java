@@ -13,6 +13,7 @@ import io.balsa.role.admin.StatusReport;
 import io.balsa.role.election.Votes;
 import io.balsa.role.state.Node;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 
@@ -82,7 +83,7 @@ final class PreCandidate extends Role {
         }
         votes.add(response.from(), response.granted());
         if (votes.isWon()) {
-            return server.mayCampaign() ? Candidate.campaign(server, "pre-votes " + votes, false) : giveUp(server);
+            return goOn(server, () -> Candidate.campaign(server, "pre-votes " + votes, false));
         }
         if (votes.isLost()) {
             node.clock().armElectionAfterRefusal();
@@ -116,19 +117,17 @@ final class PreCandidate extends Role {
         return yields ? Follower.inSameTerm(server, other + " asks for pre-votes too, and goes first") : this;
     }
 
-    /** Becomes a follower again, because the server has learnt during its campaign that it must not campaign. */
-    static Behavior<RaftMessage> giveUp(Server server) {
-        return Follower.inSameTerm(
-                server,
-                server.founding().allowsCampaign()
-                        ? "its history must get no leader now"
-                        : "it may not found the cluster yet");
+    /** Takes the next step of a campaign, or becomes a follower again if the server must no longer campaign. */
+    static Behavior<RaftMessage> goOn(Server server, Supplier<Behavior<RaftMessage>> step) {
+        Optional<String> objection = server.candidacy().objection(false);
+        return objection.isPresent() ? Follower.inSameTerm(server, objection.get()) : step.get();
     }
 
     private Behavior<RaftMessage> onElectionTimeout() {
-        if (!server.mayCampaign()) {
-            return giveUp(server);
-        }
+        return goOn(server, this::askAgain);
+    }
+
+    private Behavior<RaftMessage> askAgain() {
         if (votes.isUnanswered()) {
             node.clock().countSilence();
         }

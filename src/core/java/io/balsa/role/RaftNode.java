@@ -144,7 +144,9 @@ public final class RaftNode {
         UnansweredQueries queries = new UnansweredQueries(
                 settings.limits().maxPendingReads(), settings.limits().maxPendingBytes());
         ActorRef<ApplierMessage> applier = context.spawn(
-                Applier.create(applierParts(environment, storage, self, archive, queries)),
+                ActorLog.namingShard(
+                        ApplierMessage.class,
+                        Applier.create(applierParts(environment, storage, self, archive, queries))),
                 "applier",
                 DispatcherSelector.fromConfig(hosting.dispatchers() + ".applier-dispatcher"));
         context.watch(applier);
@@ -171,6 +173,7 @@ public final class RaftNode {
         }
         DiskParts disk = DiskParts.of(environment.disk(), environment.engines(), settings);
         return new ApplierParts(
+                settings.group(),
                 HostedMachine.of(environment.machine()),
                 archive,
                 raft,
@@ -192,8 +195,11 @@ public final class RaftNode {
         SnapshotStore snapshots = storage.snapshots();
         return Behaviors.setup(context -> {
             ActorRef<LogRead> reader = blocking(context, LogReader.create(storage), "log-reader");
-            ActorRef<SnapshotWriter.Command> writer =
-                    blocking(context, SnapshotWriter.create(snapshots, raft.narrow(), limits), "snapshot-writer");
+            ActorRef<SnapshotWriter.Command> writer = blocking(
+                    context,
+                    ActorLog.namingShard(
+                            SnapshotWriter.Command.class, SnapshotWriter.create(snapshots, raft.narrow(), limits)),
+                    "snapshot-writer");
             ActorRef<SnapshotReceiver.Take> receiver = blocking(
                     context, SnapshotReceiver.create(snapshots, raft.narrow(), limits.keep()), "snapshot-receiver");
             storage.guard().ifPresent(folder -> blocking(context, FolderWatch.create(folder), "folder-watch"));

@@ -87,7 +87,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         ReceiveBuilder<RaftMessage> table = newReceiveBuilder()
                 .onMessage(Rpc.class, server.admission()::isForeign, this::ignore) // PeerAdmission reports why
                 .onMessage(RequestVote.Request.class, this::disturbs, this::ignore) // §6, disruptive servers
-                .onMessage(Rpc.class, server::forbids, this::ignore) // one cluster, never two
+                .onMessage(Rpc.class, server.candidacy()::forbids, this::ignore) // one cluster, never two
                 .onMessage(Rpc.class, this::speaksOfNewerTerm, this::adoptTerm) // §5.1
                 .onMessage(Rpc.Request.class, this::isOutdated, this::refusePeer) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1

@@ -1,22 +1,19 @@
 package io.balsa.role;
 
-import io.balsa.role.discovery.Founding;
-import io.balsa.role.discovery.Joining;
 import io.balsa.machine.HostedMachines;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
-import io.balsa.protocol.RequestVote;
-import io.balsa.protocol.Rpc;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.Urgency;
-import io.balsa.role.replica.LocalReplica;
 import io.balsa.role.admission.ClientAdmission;
 import io.balsa.role.admission.Greetings;
 import io.balsa.role.admission.PeerAdmission;
+import io.balsa.role.discovery.Founding;
+import io.balsa.role.discovery.Joining;
 import io.balsa.role.election.StallDetector;
 import io.balsa.role.observer.Observer;
 import io.balsa.role.observer.Recorder;
+import io.balsa.role.replica.LocalReplica;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.NodeInspection;
 import io.balsa.role.state.Replica;
@@ -44,6 +41,7 @@ final class Server {
     private final Node node;
     private final Joining joining;
     private final Founding founding;
+    private final Candidacy candidacy;
     private final Greetings greetings;
     private final PeerAdmission admission;
     private final ClientAdmission clients;
@@ -56,7 +54,7 @@ final class Server {
             Hosting hosting,
             Clock clock,
             Supplier<Workers> spawn) {
-        LocalReplica.Code code = LocalReplica.Code.of(environment.machine(), hosting.shards());
+        LocalReplica.Code code = LocalReplica.Code.of(environment.machine(), hosting.placement());
         this.urgency = HostedMachines.of(environment.machine()).urgency();
         this.environment = environment;
         this.view = environment.view();
@@ -73,6 +71,7 @@ final class Server {
         Replica replica = new LocalReplica(node, code, view.applied(), files, this::greet, view::credentialAlarms);
         this.joining = new Joining(node, files);
         this.founding = new Founding(node, joining, hosting.isShard());
+        this.candidacy = new Candidacy(node, founding);
         this.greetings = new Greetings(node, joining);
         this.admission = new PeerAdmission(node, greetings, founding, joining);
         this.clients = new ClientAdmission(node);
@@ -84,10 +83,7 @@ final class Server {
     /** The event stream never waits for its subscribers. */
     private static Consumer<RaftEvent> publisher(ActorContext<?> context, Hosting hosting) {
         EventStream events = Adapter.toClassic(context.getSystem()).eventStream();
-        return hosting.shards()
-                .shard()
-                .<Consumer<RaftEvent>>map(shard -> shard::hear)
-                .orElse(events::publish);
+        return hosting.shardEvents().orElse(events::publish);
     }
 
     /** Begins to take part in the cluster, as a follower (§5.2). */
@@ -112,20 +108,8 @@ final class Server {
         return founding;
     }
 
-    /**
-     * Whether this server may campaign. It may not if its election would begin a second history of the cluster, or
-     * revive a history that was given up.
-     */
-    boolean mayCampaign() {
-        return founding.allowsCampaign() && !node.otherHistories().forbidsElection();
-    }
-
-    /**
-     * Whether this server must ignore the message, because it belongs to an election that {@link #mayCampaign} forbids.
-     */
-    boolean forbids(Rpc rpc) {
-        boolean asksForVote = rpc instanceof PreVote.Request || rpc instanceof RequestVote.Request;
-        return founding.forbids(rpc) || (asksForVote && node.otherHistories().forbidsElection());
+    Candidacy candidacy() {
+        return candidacy;
     }
 
     PeerAdmission admission() {

@@ -22,8 +22,8 @@
  *
  * <p>The roles hold Raft, with one addition: they ask {@code Founding} whether the cluster is still being founded.
  * Whether a server's copy of the state is sound, how large it may grow and which code may apply it is the care of
- * {@code io.balsa.role.replica}, which they see only through {@code state.Replica}. Founding and joining a cluster are in
- * {@code io.balsa.role.discovery}. {@code Server} puts these together.
+ * {@code io.balsa.role.replica}, which they see only through {@code state.Replica}. Founding and joining a cluster are
+ * in {@code io.balsa.role.discovery}. {@code Server} puts these together.
  *
  * <p>The sub-packages do the work that the roles decide on. Each uses only those that are listed after it:
  *

@@ -8,7 +8,6 @@ import io.balsa.model.ShardLayout;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;

@@ -7,7 +7,6 @@ import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
-import io.balsa.protocol.ShardMap;
 import io.balsa.storage.CorruptionException;
 import java.util.Map;
 import java.util.Objects;

@@ -4,18 +4,17 @@ import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.NodeId;
-import io.balsa.startup.GroupDispatchers;
 import io.balsa.protocol.RaftMessage;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.link.Link;
 import io.balsa.role.Environment;
 import io.balsa.role.Hosting;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
 import io.balsa.role.peer.Links;
-import io.balsa.role.state.HostedShards;
+import io.balsa.startup.GroupDispatchers;
 import io.balsa.trace.Trace;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -33,14 +32,27 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public record GroupServers(Environment node, LocalShards shards, ShardDisks disks, UnaryOperator<String> dispatchers) {
     /** Returns the actor {@code /user/raft} of a real node, whose actor system needs {@link GroupDispatchers}. */
     public static Behavior<RaftMessage> production(Environment node, LocalShards shards) {
+        return new GroupServers(node, shards, new FileShardDisks(node.settings()), GroupDispatchers::section)
+                .behavior();
+    }
+
+    /** A node that declares no shards runs only the main group, which may still have to move those of others. */
+    public Behavior<RaftMessage> behavior() {
         return shards.declared().machines().isEmpty()
-                ? RaftNode.create(node)
-                : ShardHost.create(
-                        new GroupServers(node, shards, new FileShardDisks(node.settings()), GroupDispatchers::section));
+                ? RaftNode.create(node, hostingOfMain("raft", List.of(), map -> {}))
+                : ShardHost.create(this);
+    }
+
+    private Hosting hostingOfMain(String section, List<String> storedSets, Consumer<ShardMap> listener) {
+        ShardLayouts.Host host = new ShardLayouts.Host(shards, stored(), storedSets, listener);
+        return new Hosting(
+                section,
+                (server, others, applied) -> new ShardLayouts(server, others, applied, host),
+                Optional.empty());
     }
 
     StoredShards stored() {
-        return new StoredShards(node, shards.declared(), disks);
+        return new StoredShards(shards, node.disk(), disks);
     }
 
     Props dispatcherOf(String group) {
@@ -53,26 +65,31 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
     Behavior<RaftMessage> main(Consumer<Assignment> found, Consumer<ShardMap> listener) {
         return Behaviors.setup(context -> {
             Settings settings = GroupSettings.ofMain(node.settings());
-            HostedShards hosted =
-                    new HostedShards(Optional.of(shards.forMain(stored().find(found), listener)), Optional.empty());
-            return RaftNode.create(ofMain(settings), new Hosting(dispatchers.apply(settings.group()), hosted));
+            return RaftNode.create(
+                    ofMain(settings),
+                    hostingOfMain(dispatchers.apply(settings.group()), stored().find(found), listener));
         });
     }
 
     /** Sets the folder of a shard up, unless that is done. */
     ShardFolder.Claim setUp(Assignment shard) throws IOException {
+        ShardMachine machine = shards.declared().machines().get(shard.set());
+        stored().check(shard.set(), shard.group());
+        machine.recordIn(shard.group());
         return stored().folder(shard.group())
                 .setUp(
                         shard,
-                        shards.declared().keyValues().contains(shard.set()),
+                        machine.isKeyValues(),
                         RaftNode.options(GroupSettings.ofShard(node.settings(), shard, false), node.random()));
     }
 
     /** Returns the server for a folder, with a new state machine. */
     Behavior<RaftMessage> shard(ShardFolder.Claim claim, LocalShard local) throws IOException {
         Assignment shard = stored().atConfiguredAddresses(claim.assignment());
-        Hosting hosting =
-                new Hosting(dispatchers.apply(shard.group()), new HostedShards(Optional.empty(), Optional.of(local)));
+        Hosting hosting = new Hosting(
+                dispatchers.apply(shard.group()),
+                (server, others, applied) -> new ShardReplica(server, applied, local),
+                Optional.of(local::hear));
         return Behaviors.setup(context -> RaftNode.create(ofShard(shard, claim.founder(), local.view()), hosting));
     }
 
@@ -98,9 +115,9 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
                 new GroupLinks(node.links(), false),
                 node.nanos(),
                 node.random(),
-                NamedMachines.of(shards.declared().machines().get(shard.set()).apply(shard.group())),
+                NamedMachines.of(shards.declared().machines().get(shard.set()).create(shard.group())),
                 view,
-                inspection -> {},
+                node.observer().ofShard(shard.group()),
                 Trace.NONE,
                 node.wallMillis(),
                 node.engines());

@@ -3,15 +3,17 @@ package io.balsa.shard;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardOrder;
 import io.balsa.monitor.RaftEventCounts;
+import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.ShardReport;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.NodeView;
-import io.balsa.role.state.HostedShards;
 import io.balsa.trace.RaftEvent;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** One shard on this node, from a start of its server to its end. Any thread may read it. */
-final class LocalShard implements HostedShards.OfShard {
+final class LocalShard {
     private final LocalShards all;
     private final NodeView view = new NodeView();
     private final RaftEventCounts events = new RaftEventCounts();
@@ -20,7 +22,7 @@ final class LocalShard implements HostedShards.OfShard {
     private volatile boolean full;
 
     /** @param at monotonic, ns */
-    private record Reported(ShardReport report, boolean leads, HostedShards.Fate fate, long at) {}
+    private record Reported(ShardReport report, boolean leads, FormerReplica.Fate fate, long at) {}
 
     LocalShard(LocalShards all, Assignment saved) {
         this.all = all;
@@ -48,8 +50,8 @@ final class LocalShard implements HostedShards.OfShard {
         return last.map(Reported::report);
     }
 
-    HostedShards.Fate fate() {
-        return last.map(Reported::fate).orElse(HostedShards.Fate.STAY);
+    FormerReplica.Fate fate() {
+        return last.map(Reported::fate).orElse(FormerReplica.Fate.STAY);
     }
 
     /** Returns the last report if the server leads, and has not hung since this moment. */
@@ -58,39 +60,61 @@ final class LocalShard implements HostedShards.OfShard {
                 .map(Reported::report);
     }
 
-    @Override
-    public ShardOrder order() {
+    /** The newest order that the folder has saved. No older one will delete the folder. */
+    ShardOrder order() {
         return saved.order();
     }
 
-    @Override
-    public double share() {
+    double share() {
         return saved.share();
     }
 
-    @Override
-    public Map<NodeId, String> addresses() {
+    /** The addresses of all nodes, as far as the main group knows them. */
+    Map<NodeId, String> addresses() {
         return all.map().members();
     }
 
-    @Override
-    public Optional<NodeId> successor() {
+    /** The leader of the shard, once the shard has left this folder. */
+    Optional<NodeId> successor() {
         return all.map()
                 .leader(saved.group())
                 .filter(leader -> leader.hasLeft(all.settings().nodeId(), order()))
                 .map(ShardReport::node);
     }
 
-    @Override
-    public void report(ShardReport report, HostedShards.Fate fate) {
+    void report(ShardReport report, FormerReplica.Fate fate) {
         last = Optional.of(new Reported(report, view.isLeader(), fate, all.nanos()));
     }
 
-    @Override
-    public void hear(RaftEvent event) {
+    void hear(RaftEvent event) {
         events.hear(event);
         if (event instanceof RaftEvent.StorageFull storage) {
             full = storage.full();
         }
+    }
+
+    /** Whether the shard's leader reports that its replicas differ. */
+    boolean isDisputed() {
+        return all.map()
+                .leader(saved.group())
+                .filter(leader -> leader.alarms().contains(Alarm.REPLICAS_DIFFER))
+                .isPresent();
+    }
+
+    Map<NodeId, String> zones() {
+        Map<NodeId, String> zones = all.map().zones();
+        zones.put(all.settings().nodeId(), all.declared().zone());
+        return zones;
+    }
+
+    Optional<List<MachineCode>> codeOfHosts() {
+        return all.map().codeOfAll(saved.set());
+    }
+
+    /** Returns how the state machine that another node declares differs from this one, with the next step. */
+    Optional<String> codeDifference(NodeId node) {
+        return all.map()
+                .codeDifference(saved.set(), node, all.settings().nodeId())
+                .map(difference -> difference + "; " + PlacementAlarms.SAME_CODE);
     }
 }

@@ -6,11 +6,8 @@ import io.balsa.measure.Measures;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
-import io.balsa.model.ShardSet;
 import io.balsa.protocol.Hello;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
-import io.balsa.role.state.HostedShards;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The shards that run in this process, and what its main group knows of all others. Any thread may read it. */
@@ -33,6 +28,7 @@ public final class LocalShards {
     private final Map<String, LocalShard> running = new ConcurrentSkipListMap<>();
     private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
+    private final KeptFolders keptFolders = new KeptFolders();
     private volatile ShardMap map = ShardMap.EMPTY;
 
     /** The shards that have last settled on other nodes. A folder of one may be of an abandoned history. */
@@ -85,17 +81,6 @@ public final class LocalShards {
         return Optional.ofNullable(running.get(group)).filter(shard -> !elsewhere.contains(group));
     }
 
-    /** Returns the shards that are placed on fewer nodes than their set has replicas, as after a restore. */
-    List<String> underplaced() {
-        return map.sharding().layouts().stream()
-                .flatMap(layout -> IntStream.range(0, layout.set().count())
-                        .filter(shard ->
-                                layout.shards().get(shard).wanted().nodes().size()
-                                        < layout.set().replicas())
-                        .mapToObj(layout.set()::group))
-                .toList();
-    }
-
     /** Returns the generation of a shard, or an older one. */
     public long generationOf(String group) {
         return map.leader(group).map(ShardReport::generation).orElse(0L);
@@ -108,7 +93,7 @@ public final class LocalShards {
         return measures;
     }
 
-    Settings settings() {
+    public Settings settings() {
         return settings;
     }
 
@@ -120,32 +105,34 @@ public final class LocalShards {
         return running;
     }
 
-    /** Returns this process for the server of its main group.
+    /**
+     * Returns what this node says about shards in the greetings of the main group.
+     *
      * @param stored the sets that had a folder at the start
-     * @param listener gets each map */
-    HostedShards.OfMain forMain(List<String> stored, Consumer<ShardMap> listener) {
-        List<ShardSet> sets = declared.sets();
-        return new HostedShards.OfMain() {
-            @Override
-            public Hello.DeclaredShards declared() {
-                return new Hello.DeclaredShards(
-                        sets,
-                        declared.zone(),
-                        stored,
-                        settings.replica().quotaBytes(),
-                        settings.store().quotaBytes(),
-                        led());
-            }
-
-            @Override
-            public void show(ShardMap newest) {
-                follow(newest);
-                listener.accept(newest);
-            }
-        };
+     */
+    Hello.DeclaredShards greeting(List<String> stored) {
+        return new Hello.DeclaredShards(
+                declared.sets(),
+                declared.zone(),
+                stored,
+                settings.replica().quotaBytes(),
+                settings.store().quotaBytes(),
+                led(),
+                Optional.of(declared.sets().stream()
+                        .map(set -> declared.machines().get(set).described())
+                        .toList()));
     }
 
-    private void follow(ShardMap newest) {
+    KeptFolders keptFolders() {
+        return keptFolders;
+    }
+
+    /** Whether a leader of the shard has reported since this node started. */
+    boolean hasHeardOf(String group) {
+        return positions.containsKey(group);
+    }
+
+    void follow(ShardMap newest) {
         if (!newest.sharding().equals(map.sharding())) {
             Map<String, ShardLayout.Shard> all = newest.sharding().shards();
             all.values().removeIf(shard -> shard.settled().nodes().contains(settings.nodeId()));
@@ -163,7 +150,8 @@ public final class LocalShards {
                 : reported;
     }
 
-    private List<ShardReport> led() {
+    /** Returns the reports of the shards that this node leads. */
+    public List<ShardReport> led() {
         long since = nanos() - 2 * settings.timing().quietAfter().toNanos();
         return running.values().stream()
                 .flatMap(shard -> shard.reportAsLeader(since).stream())

@@ -60,7 +60,10 @@ final class ShardFolder {
     Claim setUp(Assignment assignment, boolean keyValues, StorageOptions options) throws IOException {
         Optional<Claim> earlier = claim();
         if (earlier.isPresent()) {
-            return earlier.get();
+            Claim old = earlier.get();
+            return old.keyValues() == keyValues
+                    ? old
+                    : write(new Claim(old.storageId(), old.founder(), keyValues, old.assignment()));
         }
         try (Storage storage = Storage.open(disk, options)) {
             long storageId = storage.identity().storageId();

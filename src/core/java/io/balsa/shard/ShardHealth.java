@@ -2,10 +2,13 @@ package io.balsa.shard;
 
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
+import io.balsa.monitor.GroupCheck;
 import io.balsa.monitor.Health;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -13,19 +16,25 @@ import java.util.stream.Stream;
  * @param maxLag by how many entries a replica may be behind its leader */
 @InternalApi
 public record ShardHealth(LocalShards shards, long maxLag) {
+    /** Stands among the alarms of a {@link ShardReport} while its server applies nothing. */
+    static final String STALLED = "stalled";
+
+    private static final Set<GroupCheck> FOR_READINESS = EnumSet.of(GroupCheck.ADMITTED, GroupCheck.APPLIED);
+
     /**
      * Checks that no replica here lags behind a working leader. A shard without a leader does not count, or a load
      * balancer would drop sound nodes. Nor does a replica that is moving here.
      */
     public List<Health.Check> readiness() {
-        NodeId self = shards.settings().nodeId();
         return check(
                 "shards-applied",
                 "its shards keep up with their leaders",
-                shards.map().leaders().values().stream()
-                        .filter(leader -> leader.voters().contains(self)
-                                && (leader.silent().contains(self) || lags(leader)))
-                        .map(leader -> "it has not caught up with the leader of " + leader.group()));
+                FOR_READINESS.stream().flatMap(this::problems));
+    }
+
+    /** Whether the replica still reads its folder, or has a leader whose report is on its way. */
+    private static boolean awaitsFirstReport(LocalShard own) {
+        return own.lastReport().isEmpty() || own.view().leader().isPresent();
     }
 
     private boolean lags(ShardReport leader) {
@@ -38,25 +47,56 @@ public record ShardHealth(LocalShards shards, long maxLag) {
      * replica here has an alarm.
      */
     public List<Health.Check> health() {
-        ShardMap map = shards.map();
-        Stream<String> leaderless = shards.leaderless().stream().map(group -> group + " has no leader");
-        Stream<String> alarms = Stream.concat(
-                        map.leaders().values().stream(),
-                        shards.running().values().stream().flatMap(own -> own.lastReport().stream()))
-                .flatMap(report -> report.alarms().stream().map(alarm -> report.group() + " has the alarm " + alarm));
-        Stream<String> full = shards.running().entrySet().stream()
-                .filter(own -> own.getValue().isFull())
-                .map(own -> "the disk has no room for " + own.getKey());
-        Stream<String> tooFew = shards.underplaced().stream()
-                .map(group -> group + " has too few replicas: run client.sh shard balance");
         return check(
                 "shards",
                 "all shards have a leader and no alarm",
-                Stream.of(leaderless, tooFew, alarms, full).flatMap(problems -> problems));
+                Stream.of(GroupCheck.values())
+                        .filter(check -> !FOR_READINESS.contains(check))
+                        .flatMap(this::problems));
+    }
+
+    private Stream<String> problems(GroupCheck check) {
+        return switch (check) {
+            case LEADER -> shards.leaderless().stream().map(group -> group + " has no leader");
+            case MEMBER ->
+                shards.map().underplaced().stream()
+                        .map(group -> group + " has too few replicas: run client.sh shard balance");
+            case ADMITTED, APPLIED -> behind().map(group -> "it has not caught up with the leader of " + group);
+            case REPLICA, ALARMS, PROGRESS ->
+                reports().flatMap(report -> report.alarms().stream()
+                        .map(alarm -> report.group()
+                                + (alarm.equals(STALLED)
+                                        ? " applies no entries on " + report.node()
+                                        : " has the alarm " + alarm)));
+            case STORAGE ->
+                shards.running().entrySet().stream()
+                        .filter(own -> own.getValue().isFull())
+                        .map(own -> "the disk has no room for " + own.getKey());
+        };
+    }
+
+    private Stream<ShardReport> reports() {
+        return Stream.concat(
+                shards.map().leaders().values().stream(),
+                shards.running().values().stream().flatMap(own -> own.lastReport().stream()));
+    }
+
+    private Stream<String> behind() {
+        NodeId self = shards.settings().nodeId();
+        return Stream.concat(
+                shards.map().leaders().values().stream()
+                        .filter(leader -> leader.voters().contains(self)
+                                && (leader.silent().contains(self) || lags(leader)))
+                        .map(ShardReport::group),
+                shards.running().entrySet().stream()
+                        .filter(own -> !shards.hasHeardOf(own.getKey()) && awaitsFirstReport(own.getValue()))
+                        .map(Map.Entry::getKey));
     }
 
     private List<Health.Check> check(String name, String ifWell, Stream<String> problems) {
-        String found = problems.distinct().collect(Collectors.joining("; "));
+        String found = shards.map().equals(ShardMap.EMPTY)
+                ? "it does not know its shards yet"
+                : problems.distinct().collect(Collectors.joining("; "));
         return shards.declared().machines().isEmpty()
                 ? List.of()
                 : List.of(new Health.Check(name, found.isEmpty(), found.isEmpty() ? ifWell : found));

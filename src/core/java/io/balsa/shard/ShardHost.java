@@ -9,7 +9,6 @@ import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
-import io.balsa.protocol.ShardMap;
 import io.balsa.role.RaftNode;
 import io.balsa.threads.ActorLog;
 import java.time.Duration;

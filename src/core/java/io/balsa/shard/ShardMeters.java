@@ -41,8 +41,10 @@ public final class ShardMeters {
                     .description("Shards of the whole cluster of which the node knows no leader")
                     .tags(tagsOf(shards.settings().group()))
                     .register(registry);
-            Gauge.builder("raft.shards.underplaced", () -> shards.underplaced().size())
-                    .description("Shards that are placed on fewer nodes than their set has replicas")
+            Gauge.builder(
+                            "raft.shards.underplaced",
+                            () -> shards.map().underplaced().size())
+                    .description("Shards that have fewer voters than their set has replicas")
                     .tags(tagsOf(shards.settings().group()))
                     .register(registry);
         }

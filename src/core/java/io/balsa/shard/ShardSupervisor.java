@@ -4,7 +4,7 @@ import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.ShardReport;
-import io.balsa.role.state.HostedShards.Fate;
+import io.balsa.shard.FormerReplica.Fate;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.threads.ActorLog;
@@ -203,7 +203,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         pause();
         if (own instanceof PoisonCommandException poison) {
             servers.shards().firstPoison().complete(new ShardFailure(group, poison));
-            startLater(poison.problem() + ". Give --group " + group + " to each verb about it, such as log skip");
+            startLater(poison.problem() + ". If it fails again, client.sh diagnose says how to skip the command");
         } else if (own instanceof StorageException && own.getCause() instanceof StorageFullException) {
             startLater(own.getMessage());
         } else {

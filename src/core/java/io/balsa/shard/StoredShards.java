@@ -1,16 +1,24 @@
 package io.balsa.shard;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
-import io.balsa.role.Environment;
+import io.balsa.model.Sharding;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.CorruptionException;
+import io.balsa.storage.Disk;
+import io.balsa.storage.FileDisk;
 import io.balsa.storage.FolderRefusedException;
+import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.StorageException;
 import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +28,22 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The folders of shards that a node finds at its start. */
-record StoredShards(Environment node, NodeShards declared, ShardDisks disks) {
+@InternalApi
+public record StoredShards(LocalShards shards, Disk mainDisk, ShardDisks disks) {
+    /** Returns the folders in the file system. */
+    public static StoredShards of(LocalShards shards) {
+        return new StoredShards(
+                shards, new FileDisk(shards.settings().dataDir()), new FileShardDisks(shards.settings()));
+    }
+
     ShardFolder folder(String group) {
-        return new ShardFolder(group, disks.open(group), node.disk());
+        return new ShardFolder(group, disks.open(group), mainDisk);
     }
 
     /** Reports the folders that are set up, and returns the names of the sets that have any folder here. */
     List<String> find(Consumer<Assignment> found) {
         List<String> stored = new ArrayList<>();
-        for (ShardSet set : declared.sets()) {
+        for (ShardSet set : shards.declared().sets()) {
             boolean any = false;
             for (String group : set.groups()) {
                 any |= find(set, group, found);
@@ -44,26 +59,66 @@ record StoredShards(Environment node, NodeShards declared, ShardDisks disks) {
         try {
             finishDeleting(group);
             warnOfKeptFolders(group);
-            Optional<ShardFolder.Claim> claim = folder(group).claim();
-            claim.ifPresent(one -> requireInPlace(one, set, group));
-            claim.map(ShardFolder.Claim::assignment).ifPresent(found);
+            check(set, group);
+            folder(group).claim().map(ShardFolder.Claim::assignment).ifPresent(found);
             return folder(group).exists();
         } catch (IOException failed) {
             throw new ShardFailure(group, new StorageException("cannot read the folder", failed));
-        } catch (CorruptionException damaged) {
-            throw new ShardFailure(group, damaged);
+        } catch (CorruptionException | FolderRefusedException refused) {
+            throw new ShardFailure(group, refused);
         }
     }
 
-    void warnOfKeptFolders(String group) throws IOException {
-        for (Path folder : disks.kept(group)) {
-            QueuedLogger.of(StoredShards.class)
-                    .warn(
-                            "{} is an old replica with entries that its shard may lack. Delete it, unless other"
-                                    + " replicas were set back to old copies;"
-                                    + " see shards.md#a-folder-stays-after-a-move",
-                            folder);
+    /**
+     * Checks that the folder of a shard, if there is one, may run as this node declares it. Changes nothing.
+     *
+     * @throws FolderRefusedException with the next step
+     */
+    public void check(ShardSet set, String group) throws IOException {
+        Optional<ShardFolder.Claim> claim = folder(group).claim();
+        claim.ifPresent(one -> requireInPlace(one, set, group));
+        shards.declared().machines().get(set).require(group, claim.map(ShardFolder.Claim::keyValues));
+    }
+
+    /**
+     * Checks this node's sets against those in the log of the main group.
+     *
+     * @param members what other nodes declare, as far as it is known
+     * @throws FolderRefusedException when this node declares a set differently, or lacks one that it must run
+     */
+    public void requireDeclared(Sharding placed, Collection<Hello.DeclaredShards> members) {
+        NodeId self = shards.settings().nodeId();
+        for (ShardLayout layout : placed.layouts()) {
+            ShardSet set = layout.set();
+            Optional<ShardSet> own = shards.declared().sets().stream()
+                    .filter(declared -> declared.name().equals(set.name()))
+                    .findFirst();
+            if (!own.map(set::equals).orElseGet(() -> layout.countOn(self) == 0)) {
+                throw new FolderRefusedException("the cluster has the shards " + set + ", but " + self + " declares "
+                        + own.map(ShardSet::toString).orElse("no such set") + ". Set raft.shards."
+                        + declaration(set, members) + "; nothing is lost");
+            }
         }
+    }
+
+    private String declaration(ShardSet set, Collection<Hello.DeclaredShards> members) {
+        Stream<String> recorded = set.groups().stream()
+                .flatMap(group -> new ReplicaFiles(disks.open(group)).machines().stream())
+                .filter(line -> line.startsWith(Digests.MAIN))
+                .map(line -> line.substring(Digests.MAIN.length()).strip());
+        return Stream.concat(
+                        recorded,
+                        members.stream()
+                                .flatMap(member -> member.machineOf(set).stream())
+                                .map(Hello.SetMachine::type))
+                .findFirst()
+                .map(type -> set.name() + " { count = " + set.count() + ", replicas = " + set.replicas()
+                        + ", state-machine = \"" + type + "\" }")
+                .orElse(set + ", and add the state-machine that the set has run");
+    }
+
+    void warnOfKeptFolders(String group) throws IOException {
+        disks.kept(group).forEach(shards.keptFolders()::add);
     }
 
     private void finishDeleting(String group) {
@@ -77,18 +132,14 @@ record StoredShards(Environment node, NodeShards declared, ShardDisks disks) {
 
     private void requireInPlace(ShardFolder.Claim claim, ShardSet set, String group) {
         Assignment found = claim.assignment();
-        Path folder = GroupSettings.folder(node.settings(), group);
+        Path folder = GroupSettings.folder(shards.settings(), group);
         if (!found.group().equals(group)
-                || !found.first().containsKey(node.settings().nodeId())) {
+                || !found.first().containsKey(shards.settings().nodeId())) {
             throw new FolderRefusedException(folder + " has a replica of " + found.group() + " for one of "
                     + found.first().keySet() + ". Move it back to its place; nothing is lost");
         } else if (!found.set().equals(set)) {
             throw new FolderRefusedException(folder + " belongs to " + found.set() + ", but this node declares " + set
                     + ". A set cannot be changed, so declare it as before; nothing is lost");
-        } else if (claim.keyValues() != declared.keyValues().contains(set)) {
-            throw new FolderRefusedException(folder + " has run " + (claim.keyValues() ? "" : "another machine than ")
-                    + "the key-value store. Give the set " + set.name()
-                    + " its old state machine back; nothing is lost");
         }
     }
 
@@ -101,9 +152,9 @@ record StoredShards(Environment node, NodeShards declared, ShardDisks disks) {
             return found;
         }
         Map<NodeId, String> addresses =
-                new HashMap<>(node.settings().bootstrap().members());
+                new HashMap<>(shards.settings().bootstrap().members());
         Map<NodeId, String> known = new TreeMap<>(found.first());
-        node.settings().membership().discovery().ifPresent(numbered -> Stream.concat(
+        shards.settings().membership().discovery().ifPresent(numbered -> Stream.concat(
                         known.keySet().stream(), found.order().nodes().stream())
                 .forEach(replica -> addresses.putAll(numbered.peersOf(replica))));
         addresses

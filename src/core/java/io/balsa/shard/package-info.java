@@ -11,17 +11,17 @@
  * </pre>
  *
  * <p>Each node declares its sets ({@code NodeShards}). When all agree, the leader of the main group places them
- * ({@code role.replica.ShardPlanner}, {@code model.ShardPlacement}). A node that learns of the committed layout creates the
+ * ({@code ShardPlanner}, {@code model.ShardPlacement}). A node that learns of the committed layout creates the
  * folders of its shards ({@code ShardFolder}). A client may ask any node for any shard ({@code AbsentShard}).
  *
  * <p>Each step of a move is in a log, so any next leader continues it:
  *
  * <ol>
  *   <li>The main group plans a numbered <em>order</em>, and begins it when its targets are free
- *       ({@code role.replica.ShardMoves}).
+ *       ({@code ShardMoves}).
  *   <li>The leader and the new nodes save the order in the shard's folder. The other voters do so when the leader
  *       reports it.
- *   <li>The shard's leader writes it into its own log ({@code role.replica.ShardReplica}), and swaps the voters
+ *   <li>The shard's leader writes it into its own log ({@code ShardReplica}), and swaps the voters
  *       ({@code role.membership.Relocation}).
  *   <li>Its report reaches all nodes in the greetings of the main group, which settles the move.
  *   <li>The old node deletes its folder.
@@ -37,7 +37,9 @@
  *       order that it has saved.
  *   <li>No history is erased. Only a voter saves a newer order, so a shard that comes back begins with an empty folder.
  *       The old one is deleted only if the leader shows the same history and has applied the folder's last entry
- *       ({@code role.replica.Succession}). When in doubt, the node renames it.
+ *       ({@code FormerReplica}). When in doubt, the node renames it.
+ *   <li>No vote moves to other code, to another state, or into the zone of another voter ({@code
+ *       role.replica.LearnerCheck}, {@code role.membership.Relocation}).
  *   <li>The layout never overrules a shard's log. A shard takes only newer orders, and a main group that has lost
  *       orders takes them from the shards.
  *   <li>A shard does not wait for a majority of the main group: its folder has all that it needs to start.

@@ -46,6 +46,7 @@ public final class FileDisk implements Disk {
 
     private final Path folder;
     private final FileNames names;
+    private boolean isReadOnly;
     private Optional<Lock> reserved = Optional.empty();
     private volatile Optional<HeldLock> held = Optional.empty();
 
@@ -57,6 +58,13 @@ public final class FileDisk implements Disk {
     FileDisk(Path folder, FileNames names) {
         this.folder = folder.toAbsolutePath().normalize();
         this.names = names;
+    }
+
+    /** Returns a folder that opens files only to read them, and takes no lock. A server may change it meanwhile. */
+    public static FileDisk readOnly(Path folder) {
+        FileDisk disk = new FileDisk(folder);
+        disk.isReadOnly = true;
+        return disk;
     }
 
     @Override
@@ -96,6 +104,9 @@ public final class FileDisk implements Disk {
     @Override
     public File open(String name) throws IOException {
         Path path = folder.resolve(name);
+        if (isReadOnly) {
+            return new ChannelFile(name, FileChannel.open(path, StandardOpenOption.READ));
+        }
         try {
             makeFolder(path.getParent());
             return new ChannelFile(name, FileChannel.open(path, READ_WRITE, OwnerOnly.file()));
@@ -158,6 +169,9 @@ public final class FileDisk implements Disk {
 
     @Override
     public Lock lock() throws IOException {
+        if (isReadOnly) {
+            return () -> {};
+        }
         Lock lock = reserved.isPresent() ? reserved.get() : acquire();
         reserved = Optional.empty();
         return lock;

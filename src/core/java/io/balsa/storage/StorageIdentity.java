@@ -102,12 +102,15 @@ public record StorageIdentity(int formatVersion, String clusterId, String group,
      * @throws FolderRefusedException unless the folder is the one the server was configured for
      */
     public void checkBelongsTo(StorageOptions options) {
-        if (!new StorageIdentity(formatVersion, options.clusterId(), options.group(), options.nodeId(), storageId)
-                .equals(this)) {
+        checkBelongsTo(options.clusterId(), options.group(), options.nodeId());
+    }
+
+    /** @throws FolderRefusedException unless the folder is that of this server */
+    public void checkBelongsTo(String cluster, String ownGroup, NodeId node) {
+        if (!new StorageIdentity(formatVersion, cluster, ownGroup, node, storageId).equals(this)) {
             throw new FolderRefusedException("the data folder belongs to node " + nodeId + " of cluster \"" + clusterId
-                    + "\", group \"" + group + "\", not to node " + options.nodeId() + " of cluster \""
-                    + options.clusterId() + "\", group \"" + options.group()
-                    + "\"; check raft.node-id, raft.cluster-id, raft.group and raft.data-dir");
+                    + "\", group \"" + group + "\", not to node " + node + " of cluster \"" + cluster + "\", group \""
+                    + ownGroup + "\"; check raft.node-id, raft.cluster-id, raft.group and raft.data-dir");
         }
     }
 

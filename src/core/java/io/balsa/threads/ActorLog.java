@@ -3,7 +3,11 @@ package io.balsa.threads;
 import io.balsa.InternalApi;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.RootActorPath;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.BehaviorInterceptor;
+import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -41,5 +45,36 @@ public final class ActorLog {
     /** Returns a logger that never waits, for lines that appear whatever {@code pekko.loglevel} says. */
     public static Logger always(Logger own) {
         return QueuedLogger.of(own);
+    }
+
+    /** Does the same for an actor that may belong to a shard. */
+    public static Logger always(Logger own, ActorContext<?> context) {
+        return QueuedLogger.of(own, prefix(context));
+    }
+
+    /** Makes all of Balsa's loggers name the shard, if there is one, while this actor handles a message. */
+    public static <T> Behavior<T> namingShard(Class<T> messages, Behavior<T> behavior) {
+        return Behaviors.setup(context -> prefix(context).isEmpty()
+                ? behavior
+                : Behaviors.intercept(() -> new Naming<>(messages, prefix(context)), behavior));
+    }
+
+    private static final class Naming<T> extends BehaviorInterceptor<T, T> {
+        private final String prefix;
+
+        Naming(Class<T> messages, String prefix) {
+            super(messages);
+            this.prefix = prefix;
+        }
+
+        @Override
+        public Behavior<T> aroundReceive(TypedActorContext<T> context, T message, ReceiveTarget<T> target) {
+            QueuedLogger.PREFIX_OF_THREAD.set(prefix);
+            try {
+                return target.apply(context, message);
+            } finally {
+                QueuedLogger.PREFIX_OF_THREAD.set("");
+            }
+        }
     }
 }

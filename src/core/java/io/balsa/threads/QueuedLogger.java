@@ -14,6 +14,9 @@ import org.slf4j.helpers.MessageFormatter;
 /** Creates loggers that never wait: their lines reach the backend through the {@link LogQueue}, with their MDC. */
 @InternalApi
 public final class QueuedLogger {
+    /** Begins the lines of loggers that have no prefix of their own. */
+    static final ThreadLocal<String> PREFIX_OF_THREAD = ThreadLocal.withInitial(() -> "");
+
     private QueuedLogger() {}
 
     public static Logger of(Class<?> owner) {
@@ -81,7 +84,13 @@ public final class QueuedLogger {
         @Override
         protected void handleNormalizedLoggingCall(
                 Level level, Marker marker, String format, Object[] arguments, Throwable cause) {
-            add(backend, level, marker, prefix + format, arguments, cause);
+            add(
+                    backend,
+                    level,
+                    marker,
+                    (prefix.isEmpty() ? PREFIX_OF_THREAD.get() : prefix) + format,
+                    arguments,
+                    cause);
         }
 
         @Override

@@ -34,7 +34,7 @@ public final class ArteryTls implements SSLEngineProvider {
 
     ArteryTls(ActorSystem system, InstantSource clock) {
         // Pekko creates this class before it loads any extension.
-PekkoVersions.requireSupported(IllegalStateException::new);
+        PekkoVersions.requireSupported(IllegalStateException::new);
         TlsSettings settings = TlsSettings.of(system.settings().config());
         this.system = system;
         this.clock = clock;
@@ -43,8 +43,10 @@ PekkoVersions.requireSupported(IllegalStateException::new);
         this.dialled = new DialledConnections(system);
     }
 
-/** Tests whether this class can close connections, for which it uses internals of Pekko. */
-public static boolean canCloseConnections(ActorSystem system, Duration limit) { return TlsConnection.canBeClosed(system, TlsConnection::underConstruction, limit); }
+    /** Tests whether this class can close connections, for which it uses internals of Pekko. */
+    public static boolean canCloseConnections(ActorSystem system, Duration limit) {
+        return TlsConnection.canBeClosed(system, TlsConnection::underConstruction, limit);
+    }
 
     @Override
     public SSLEngine createServerSSLEngine(String host, int port) {

@@ -51,20 +51,20 @@ record TlsConnection(ActorRef actor) {
      * @return whether the stream has failed within the limit
      */
     static boolean canBeClosed(ActorSystem system, Supplier<TlsConnection> finder, Duration limit) {
-        
-            CompletableFuture<TlsConnection> found = new CompletableFuture<>();
-            CompletableFuture<?> ended = silentStream(system, () -> {
-                found.completeAsync(finder, Runnable::run);
-                return engineWithoutKeys();
-            });
-            Waits.uninterruptibly(CompletableFuture.anyOf(found, ended), limit);
-            if (!found.isDone()) {
-                return false;
-            }
-            found.join().close("self-test");
-            CompletableFuture<Boolean> closed =
-                    ended.handleAsync((done, failure) -> isCausedByClose(failure), Runnable::run);
-            return Waits.uninterruptibly(closed, limit) && closed.join();
+
+        CompletableFuture<TlsConnection> found = new CompletableFuture<>();
+        CompletableFuture<?> ended = silentStream(system, () -> {
+            found.completeAsync(finder, Runnable::run);
+            return engineWithoutKeys();
+        });
+        Waits.uninterruptibly(CompletableFuture.anyOf(found, ended), limit);
+        if (!found.isDone()) {
+            return false;
+        }
+        found.join().close("self-test");
+        CompletableFuture<Boolean> closed =
+                ended.handleAsync((done, failure) -> isCausedByClose(failure), Runnable::run);
+        return Waits.uninterruptibly(closed, limit) && closed.join();
     }
 
     private static boolean isCausedByClose(Throwable failure) {

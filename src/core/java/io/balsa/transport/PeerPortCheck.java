@@ -1,8 +1,8 @@
 package io.balsa.transport;
 
-import io.balsa.config.system.IncompatibleLibrariesException;
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
+import io.balsa.config.system.IncompatibleLibrariesException;
 import io.balsa.platform.PekkoVersions;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.threads.Waits;
@@ -102,7 +102,9 @@ public final class PeerPortCheck implements ExtensionIdProvider {
         }
         if (port.isEncrypted()
                 && config.getString(ARTERY + "ssl.ssl-engine-provider").equals(ArteryTls.class.getName())) {
-            SelfTest.require("close TLS connections that show no certificate", () -> ArteryTls.canCloseConnections(system, LIMIT));
+            SelfTest.require(
+                    "close TLS connections that show no certificate",
+                    () -> ArteryTls.canCloseConnections(system, LIMIT));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.balsa.transport;
 
-import io.balsa.platform.PekkoVersions;
 import io.balsa.InternalApi;
 import io.balsa.config.system.IncompatibleLibrariesException;
+import io.balsa.platform.PekkoVersions;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.Version;
 
@@ -14,7 +14,6 @@ public final class SelfTest {
             + " artifacts of Pekko, and do not replace the mailboxes of its streams";
 
     private SelfTest() {}
-
 
     /**
      * @param protection completes "Balsa cannot …"

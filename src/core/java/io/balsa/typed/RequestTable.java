@@ -184,7 +184,19 @@ final class RequestTable<S> {
                         .distinct()
                         .sorted()
                         .toList(),
-                this::whyUnreadable);
+                this::whyUnreadable,
+                this::decodes);
+    }
+
+    private Optional<Boolean> decodes(byte[] command) {
+        return find(command, Command.class).map(known -> {
+            try {
+                known.format().decode(command);
+                return true;
+            } catch (IOException unreadable) {
+                return false;
+            }
+        });
     }
 
     private String whyUnreadable(byte[] command) {

@@ -28,7 +28,7 @@ import io.balsa.http.socket.ConnectionTable;
 import io.balsa.http.tunnel.TunnelRoutes;
 import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.model.ShardSet;
-import io.balsa.protocol.ShardMap;
+import io.balsa.shard.ShardMap;
 import io.balsa.shard.ShardHealth;
 import io.balsa.show.ShardTable;
 import io.balsa.tls.CredentialFiles;
@@ -88,7 +88,7 @@ final class AllRoutes {
         Gateway gateway = main.ofShard(set, group);
         return limited(Stream.of(
                         ofAnyGroup(
-                                gateway, setup.shards().declared().keyValues().contains(set)),
+                                gateway, setup.shards().declared().machines().get(set).isKeyValues()),
                         tunnels.routes(gateway, group, () -> setup.shards()
                                 .leaderOf(group)
                                 .isPresent())))

@@ -1,11 +1,8 @@
 package io.balsa.launcher;
 
 import io.balsa.config.Settings;
-import io.balsa.storage.CorruptionException;
-import io.balsa.storage.FileDisk;
-import io.balsa.storage.FolderRefusedException;
+import io.balsa.node.GroupFolder;
 import io.balsa.storage.StorageIdentity;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -38,26 +35,11 @@ final class DataFolder {
             return Optional.empty();
         }
         return Stream.of(home, conf.getParent(), conf.resolveSibling("..").normalize())
-                .filter(start -> holdsNode(start.resolve(settings.dataDir()), settings))
+                .filter(start -> new GroupFolder(settings, settings.group(), start.resolve(settings.dataDir())).isOwn())
                 .findFirst()
                 .map(start -> here + " would be a new data folder, but " + start.resolve(settings.dataDir())
                         + " holds the data of " + settings.nodeId() + ". A relative raft.data-dir begins where the node"
                         + " is started: start it in " + start + ", or write the whole path of the folder that you mean"
                         + " into raft.data-dir");
-    }
-
-    /** Returns whether a folder has the data of the node with these settings. */
-    static boolean holdsNode(Path folder, Settings settings) {
-        if (!Files.exists(folder.resolve(StorageIdentity.FILE))) {
-            return false;
-        }
-        try {
-            StorageIdentity found = StorageIdentity.read(new FileDisk(folder));
-            return found.nodeId().equals(settings.nodeId())
-                    && found.clusterId().equals(settings.clusterId())
-                    && found.group().equals(settings.group());
-        } catch (IOException | CorruptionException | FolderRefusedException unreadable) {
-            return false;
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.config.Problem;
 import io.balsa.config.Settings;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.show.EffectiveConfig;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -63,7 +64,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description = "Only read the configuration, try its state machines, and print what is wrong.")
+            description = "Only check the configuration, the state machines and the data, and print what is wrong.")
     private boolean check;
 
     @Option(
@@ -138,11 +139,15 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private void warn(Problem warning) {
-        warnings++;
-        spec.commandLine().getErr().println("warning: " + warning.place() + " " + warning.text());
+        warnOf("warning: " + warning.place() + " " + warning.text());
     }
 
-    private NodeExitCode checkOrPrint() {
+    private void warnOf(String line) {
+        warnings++;
+        spec.commandLine().getErr().println(line);
+    }
+
+    private NodeExitCode checkOrPrint() throws IOException {
         NodeConfig config = development
                 ? developmentNode().config()
                 : NodeConfig.load(NodeStarter.file(conf), System.getenv(), this::warn);
@@ -152,19 +157,23 @@ final class NodeCommand implements Callable<Integer> {
         }
         config.requirePeers();
         config.requireKeys();
+        if (!development) {
+            NodeStarter.requireDataFolder(config, NodeStarter.file(conf));
+        }
         return checkMachines(config);
     }
 
-    private NodeExitCode checkMachines(NodeConfig config) {
+    private NodeExitCode checkMachines(NodeConfig config) throws IOException {
         NodeMachines machines = NodeStarter.machines(config);
-        Optional<String> missing = machines.missingEngine();
+        Optional<String> missing =
+                machines.main().missingEngine(config.settings().store());
         if (missing.isPresent()) {
             spec.commandLine().getErr().println(missing.get());
             return NodeExitCode.BAD_CONFIG;
         }
-        machines.check().forEach(spec.commandLine().getErr()::println);
+        new StartCheck(machines, this::warnOf).run();
         PrintWriter out = spec.commandLine().getOut();
-        machines.own().forEach((name, type) -> out.println("machine " + name + ": " + type.name()));
+        machines.own().forEach((name, type) -> out.println("machine " + name + ": " + type));
         Settings settings = config.settings();
         String verdict =
                 warnings == 0 ? "ok" : "can start, with " + warnings + (warnings == 1 ? " warning" : " warnings");

@@ -11,6 +11,7 @@ import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.shard.GroupServers;
+import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.threads.QueuedLogger;
@@ -50,9 +51,15 @@ final class NodeStarter {
             Path file = file(conf);
             NodeConfig config = NodeConfig.load(file, System.getenv(), ConfigWarnings::log);
             config.requireKeys();
-            Optional<String> refusal = new DataFolder(config.settings(), HOME, file).refusal();
-            refusal.ifPresent(errors);
-            return refusal.isPresent() ? NodeExitCode.REFUSED : run(config, UnaryOperator.identity());
+            requireDataFolder(config, file);
+            return run(config, UnaryOperator.identity());
+        });
+    }
+
+    /** @throws FolderRefusedException when the node would miss its data, because it is started in another folder */
+    static void requireDataFolder(NodeConfig config, Path file) {
+        new DataFolder(config.settings(), HOME, file).refusal().ifPresent(reason -> {
+            throw new FolderRefusedException(reason);
         });
     }
 
@@ -85,6 +92,9 @@ final class NodeStarter {
         } catch (FolderRefusedException refused) {
             errors.accept(refused.getMessage());
             return NodeExitCode.REFUSED.code();
+        } catch (CorruptionException damaged) {
+            errors.accept(damaged.getMessage());
+            return NodeExitCode.after(damaged).code();
         } catch (Exception failure) {
             return report(failure).code();
         }
@@ -92,7 +102,7 @@ final class NodeStarter {
 
     /** @throws BadConfigException when one of them cannot be created */
     static NodeMachines machines(NodeConfig config) {
-        return new NodeMachines(config, Path.of(System.getProperty("balsa.lib", "lib")));
+        return NodeMachines.of(config, Path.of(System.getProperty("balsa.lib", "lib")));
     }
 
     /** Returns the file as given if it exists, otherwise the file of that name in the installation. */
@@ -109,10 +119,11 @@ final class NodeStarter {
         try {
             NodeMachines machines = machines(config);
             machines.claimFolder();
-            machines.own().forEach((name, type) -> LOG.info("The state machine {} is {}", name, type.name()));
+            machines.own().forEach((name, type) -> LOG.info("The state machine {} is {}", name, type));
             FileDisk disk = new FileDisk(settings.dataDir());
             disk.reserve();
-            Environment environment = Environment.production(settings, disk, machines.all());
+            Environment environment =
+                    Environment.production(settings, disk, machines.main().all());
             Optional<HttpProvider.Prepared> http = config.http().enabled()
                     ? Optional.of(new HttpServerProvider().prepare(config, environment, machines.shards()))
                     : Optional.empty();

@@ -108,7 +108,11 @@ final class ArchitectureTest {
                             "tls",
                             "trace",
                             "warmup",
-                            "shard", "storage", "store", "kv", "coordination")),
+                            "shard",
+                            "storage",
+                            "store",
+                            "kv",
+                            "coordination")),
             Map.entry(
                     "shard",
                     List.of(
@@ -136,7 +140,9 @@ final class ArchitectureTest {
                             "kv",
                             "lock",
                             "protocol",
-                            "show", "startup", "tls",
+                            "show",
+                            "startup",
+                            "tls",
                             "typed",
                             "measure")),
             Map.entry("cli.offline", List.of("cli.failure", "config", "kv", "storage", "show")),
@@ -148,7 +154,10 @@ final class ArchitectureTest {
                             "client",
                             "config",
                             "coordination",
-                            "kv", "platform", "startup", "protocol",
+                            "kv",
+                            "platform",
+                            "startup",
+                            "protocol",
                             "show",
                             "tls")),
             Map.entry("cli.pod", List.of("cli.failure", "client", "protocol", "show")),
@@ -213,9 +222,10 @@ final class ArchitectureTest {
             slices().assignedFrom(new Packages()).should().beFreeOfCycles();
 
     @ArchTest
-static final ArchRule noCyclesAmongTopLevelPackages = slices().matching("io.balsa.(*)..").should().beFreeOfCycles();
+    static final ArchRule noCyclesAmongTopLevelPackages =
+            slices().matching("io.balsa.(*)..").should().beFreeOfCycles();
 
-@ArchTest
+    @ArchTest
     static final ArchTests consensusIsByItself = ArchTests.in(ConsensusBorders.class);
 
     @ArchTest

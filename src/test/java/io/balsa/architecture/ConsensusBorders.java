@@ -42,7 +42,9 @@ final class ConsensusBorders {
     @ArchTest
     static final ArchRule theirPartsReadNothingOfThem = noClasses()
             .that()
-            .resideInAPackage("io.balsa.role..").and().resideOutsideOfPackage("io.balsa.role.replica")
+            .resideInAPackage("io.balsa.role..")
+            .and()
+            .resideOutsideOfPackage("io.balsa.role.replica")
             .should()
             .accessTargetWhere(
                     DescribedPredicate.describe("reads the state of a replica", ConsensusBorders::readsReplica));
@@ -55,16 +57,16 @@ final class ConsensusBorders {
     @ArchTest
     static final ArchRule onlyTheAssemblyKnowsWhoImplementsTheReplica = noClasses()
             .that()
-            .resideOutsideOfPackage("io.balsa.role.replica")
+            .resideOutsideOfPackages("io.balsa.role.replica", "io.balsa.shard")
             .and()
-            .doNotHaveFullyQualifiedName("io.balsa.role.Server")
+            .haveNameNotMatching("io.balsa.role.(Server|Hosting)")
             .should()
             .dependOnClassesThat(resideInAPackage("io.balsa.role.replica"));
 
     @ArchTest
     static final ArchRule replicaAndDiscoveryChangeNoTermVoteOrEntry = noClasses()
             .that()
-            .resideInAnyPackage("io.balsa.role.replica", "io.balsa.role.discovery")
+            .resideInAnyPackage("io.balsa.role.replica", "io.balsa.role.discovery", "io.balsa.shard")
             .should()
             .accessTargetWhere(DescribedPredicate.describe(
                     "changes the state of Figure 2",
@@ -75,7 +77,7 @@ final class ConsensusBorders {
     @ArchTest
     static void thePackagesAreLayers(JavaClasses balsa) {
         String names = "role role.admin role.admission role.discovery role.election role.read role.command"
-+ " role.membership role.replication role.replica role.state role.history"
+                + " role.membership role.replication role.replica role.state role.history"
                 + " role.peer role.observer role.log role.lease role.time";
         String[] layers =
                 Stream.of(names.split(" ")).map(name -> "io.balsa." + name).toArray(String[]::new);

@@ -11,6 +11,7 @@ import io.balsa.example.BankV2;
 import io.balsa.example.Counter;
 import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.CountingMachine;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.version.RecordedSchemas;
 import io.balsa.model.Decisions;
 import io.balsa.node.ConfiguredMachines;
@@ -176,9 +177,9 @@ final class NodeMachinesTest {
     void aProgramIsToldWhichSettingsItsMachinesIgnore() throws IOException {
         ConfiguredMachines machines = new ConfiguredMachines(config(BANK, QUEUE).actorSystemConfig());
 
-        assertThat(machines.keysIgnoredBy(new Counter(), MachineRecord.KEY_VALUES))
+        assertThat(machines.keysIgnoredBy(new Counter(), KeyValueMachine.class.getName()))
                 .containsExactly("raft.state-machine", "raft.machines.queue");
-        assertThat(machines.keysIgnoredBy(machines(BANK, QUEUE).all(), MachineRecord.KEY_VALUES))
+        assertThat(machines.keysIgnoredBy(machines(BANK, QUEUE).main().all(), KeyValueMachine.class.getName()))
                 .isEmpty();
     }
 
@@ -261,7 +262,7 @@ final class NodeMachinesTest {
         machines.claimFolder();
         Settings node = config().settings();
         open(node).close();
-        new RecordedSchemas(machines.all(), new ReplicaFiles(new FileDisk(node.dataDir()))).save(Decisions.NONE);
+        new RecordedSchemas(machines.main().all(), new ReplicaFiles(new FileDisk(node.dataDir()))).save(Decisions.NONE);
     }
 
     private static Storage open(Settings node) {

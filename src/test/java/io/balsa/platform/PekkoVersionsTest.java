@@ -1,9 +1,9 @@
 package io.balsa.platform;
 
-import io.balsa.config.system.IncompatibleLibrariesException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.config.system.IncompatibleLibrariesException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -41,11 +41,30 @@ final class SampleMessages {
             5,
             6,
             7,
-            List.of("alarm"));
+            List.of("alarm"),
+            Optional.of(true),
+            Optional.of("obstacle"));
+    private static final MachineCode CODE =
+            new MachineCode(List.of("bank"), List.of(), List.of(new MachineCode.Schema("bank", 1, 2)));
     private static final Hello.DeclaredShards SHARDS = new Hello.DeclaredShards(
-            List.of(new ShardSet("accounts", 12, 3)), "east", List.of("accounts"), 1, 2, List.of(REPORT));
+            List.of(new ShardSet("accounts", 12, 3)),
+            "east",
+            List.of("accounts"),
+            1,
+            2,
+            List.of(REPORT),
+            Optional.of(List.of(new Hello.SetMachine("accounts", "shop.Bank", true, CODE))));
     private static final ShardStatus SHARD = new ShardStatus(
-            "accounts-7", List.of("n1"), List.of("n2"), "moving", Optional.of("n1"), List.of("n2"), 1, List.of());
+            "accounts-7",
+            List.of("n1"),
+            List.of("n2"),
+            "moving",
+            Optional.of("n1"),
+            List.of("n2"),
+            1,
+            List.of(),
+            Optional.of(List.of("n1")),
+            Optional.of("obstacle"));
     private static final byte[] BYTES = {0, 1, -1, 127, -128};
     private static final byte[][] TWO = {BYTES, {}};
     private static final HistoryTag.Claim CLAIM = new HistoryTag.Claim(
@@ -154,19 +173,7 @@ final class SampleMessages {
     }
 
     private List<Object> replicas() {
-        Hello.Replica replica = new Hello.Replica(
-                1L << 40,
-                DIGESTS,
-                true,
-                9,
-                10,
-                -1,
-                List.of(),
-                List.of(),
-                DiskQuota.NONE,
-                Optional.of(List.of("queue")),
-                Optional.of(SHARDS),
-                Optional.of(3L));
+        Hello.Replica replica = replicaOfGreeting();
 
         return List.of(
                 new Hello(
@@ -250,5 +257,22 @@ final class SampleMessages {
 
     private <T> ActorRef<T> probe() {
         return kit.<T>createTestProbe().getRef();
+    }
+
+    private static Hello.Replica replicaOfGreeting() {
+        return new Hello.Replica(
+                1L << 40,
+                DIGESTS,
+                true,
+                9,
+                10,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.of(List.of("queue")),
+                Optional.of(SHARDS),
+                Optional.of(3L),
+                Optional.of(CODE.schemas()));
     }
 }

@@ -10,10 +10,12 @@ import io.balsa.model.ShardOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ShardReportTest {
+    private static final long RECOVERED = 7;
     private static final ShardReport RIGHTFUL = report(1, 4, true, 2);
 
     private static ShardReport report(long history, long revision, boolean carriedOut, long term) {
@@ -22,8 +24,10 @@ final class ShardReportTest {
 
     private static ShardReport report(long history, long revision, boolean committed, boolean carriedOut, long term) {
         List<NodeId> nodes = List.of(NodeId.of("n1"));
-        Optional<HistoryTag.Claim> position =
-                Optional.of(new HistoryTag.Claim(History.restored(history), Lineage.NONE, 1));
+        Optional<HistoryTag.Claim> position = Optional.of(new HistoryTag.Claim(
+                history == RECOVERED ? History.restored(1).recovered(history) : History.restored(history),
+                Lineage.NONE,
+                1));
         return new ShardReport(
                 "accounts-0",
                 nodes.get(0),
@@ -38,7 +42,9 @@ final class ShardReportTest {
                 0,
                 0,
                 0,
-                List.of());
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     @ParameterizedTest(name = "{0}")
@@ -46,7 +52,7 @@ final class ShardReportTest {
         "a deposed leader, 1, 4, true, 1",
         "old copies of former replicas, 1, 3, true, 9",
         "the same with the newest order, 1, 4, false, 9",
-        "a needless recovery, 2, 4, true, 9"
+        "an unrelated history, 2, 4, true, 9"
     })
     void aRivalDoesNotDisplaceTheLeader(String name, long history, long revision, boolean carriedOut, long term) {
         ShardReport rival = report(history, revision, carriedOut, term);
@@ -70,5 +76,14 @@ final class ShardReportTest {
         assertThat(report(1, revision, committed, carriedOut, 2).hasLeft(NodeId.of("n2"), RIGHTFUL.order()))
                 .as(name)
                 .isEqualTo(left);
+    }
+
+    @Test
+    void aRecoveredHistoryGoesBeforeTheOneThatItHasGivenUp() {
+        ShardReport recovered = report(RECOVERED, 3, false, 1);
+        BinaryOperator<ShardReport> choice = ShardReport.choice(Optional.of(RIGHTFUL));
+
+        assertThat(List.of(choice.apply(recovered, RIGHTFUL), choice.apply(RIGHTFUL, recovered)))
+                .containsOnly(recovered);
     }
 }

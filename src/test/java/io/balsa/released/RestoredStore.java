@@ -63,6 +63,7 @@ final class RestoredStore {
         client = kit.createTestProbe();
         writer = kit.createTestProbe();
         applier = kit.spawn(Applier.create(new ApplierParts(
+                "main",
                 HostedMachine.of(machines),
                 kit.spawn(LogReader.create(storage)),
                 raft.getRef(),

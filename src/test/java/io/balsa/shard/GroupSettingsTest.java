@@ -9,10 +9,10 @@ import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
-import io.balsa.protocol.ShardMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,13 @@ final class GroupSettingsTest {
         ShardLayout layout = ShardLayout.founding(
                 new ShardSet("accounts", shardsOnNode, 3), Collections.nCopies(shardsOnNode, nodes), new TreeMap<>());
         ShardMap map = new ShardMap(
-                Sharding.ofMain(Collections.nCopies(sets, layout), List.of()), true, Map.of(), 1, Map.of());
+                Sharding.ofMain(Collections.nCopies(sets, layout), List.of()),
+                true,
+                Map.of(),
+                1,
+                Map.of(),
+                Map.of(),
+                Set.of());
         Assignment shard = Assignment.of(map, layout, 0, node);
         return GroupSettings.ofShard(node, shard, true);
     }

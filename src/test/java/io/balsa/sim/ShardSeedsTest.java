@@ -11,6 +11,7 @@ import io.balsa.sim.network.NetworkConditions;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.Tuning;
+import io.balsa.sim.shards.ShardCode;
 import io.balsa.sim.shards.ShardOperator;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
@@ -23,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -32,8 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Shards are placed and founded under kills, power cuts and partitions, and then lose folders or move. Each
- * keeps one history, and serves in the end if a majority of its folders is left. {@code -Dsim.shards=N} runs N
- * seeds.
+ * keeps one history, and serves in the end if a majority of its folders is left. Raft's own checks watch every group.
+ * {@code -Dsim.shards=N} runs N seeds, from {@code -Dsim.firstShardSeed} on.
  */
 @Tag("long")
 final class ShardSeedsTest {
@@ -45,7 +47,8 @@ final class ShardSeedsTest {
             new Settings.Snapshots(1024, 1, 1024, 20, 0, 0, 2, 256, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("sim.shards", 4));
+        return LongStream.iterate(Long.getLong("sim.firstShardSeed", 1), seed -> seed + 1)
+                .limit(Long.getLong("sim.shards", 4));
     }
 
     @ParameterizedTest
@@ -73,6 +76,13 @@ final class ShardSeedsTest {
         run.disturb(run::loseFolders);
     }
 
+    /** Six nodes are in three zones, and one that is to get shards has other code until the faults end. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void noVoteMovesToOtherCodeOrIntoATakenZone(long seed) {
+        new Run(seed, 6, new ShardSet("accounts", 2, 3)).moveAmongZones();
+    }
+
     @Test
     void aSeedRepeatsItsRun() {
         assertThat(new Run(4, 1).move()).isEqualTo(new Run(4, 1).move());
@@ -91,15 +101,43 @@ final class ShardSeedsTest {
         }
 
         Run(long seed, int spareNodes) {
-            int size = 3 + spareNodes + (int) (seed % 4);
+            this(
+                    seed,
+                    3 + spareNodes + (int) (seed % 4),
+                    new ShardSet("accounts", 6 - (int) (seed % 5), seed % 4 >= 2 && seed % 3 == 0 ? 5 : 3));
+        }
+
+        Run(long seed, int size, ShardSet set) {
+            this.set = set;
             random = new SplittableRandom(seed);
-            set = new ShardSet("accounts", 6 - (int) (seed % 5), size >= 5 + spareNodes && seed % 3 == 0 ? 5 : 3);
             cluster = new ShardedCluster(
                     seed, size, set, random.nextBoolean() ? Tuning.ORDINARY : Tuning.ORDINARY.withSnapshots(OFTEN));
             operator = new ShardOperator(cluster);
             network = cluster.environment().network();
             network.use(LOSSY);
+            if (seed % 4 != 0) {
+                network.passObjects(); // encoding takes nearly half of the time
+            }
             set.groups().forEach(group -> lost.put(group, new TreeSet<>()));
+        }
+
+        void moveAmongZones() {
+            cluster.inZones(3).found();
+            ShardedNode newcomer = any(cluster.nodes().subList(3, 6));
+            operator.drain(newcomer);
+            operator.awaitRest();
+            operator.moveToOtherCode(
+                    newcomer,
+                    any(List.of(ShardCode.OTHER_RECORDS, ShardCode.OTHER_STATE)),
+                    cluster.nodes().subList(0, 3).toArray(ShardedNode[]::new));
+            disturb(ShardedNode::kill, random.nextBoolean() ? this::operate : () -> {});
+            newcomer.restartWith(ShardCode.USUAL);
+            assertThat(IntStream.range(0, 100).anyMatch(attempt -> !operator.refillSuspended(newcomer)))
+                    .isTrue();
+            operator.balance();
+            operator.awaitRest();
+            cluster.awaitServed(set.groups());
+            assertThat(set.groups()).allMatch(group -> cluster.checkedCommits(group) > 20);
         }
 
         void play() {

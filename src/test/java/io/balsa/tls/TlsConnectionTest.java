@@ -1,10 +1,10 @@
 package io.balsa.tls;
 
-import io.balsa.transport.SelfTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.system.IncompatibleLibrariesException;
+import io.balsa.transport.SelfTest;
 import java.time.Duration;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
@@ -31,14 +31,18 @@ final class TlsConnectionTest {
     void refusesWhenTheActorThatIsFoundDoesNotCloseTheConnection() {
         TlsConnection other = new TlsConnection(system.deadLetters());
 
-        assertThatThrownBy(() -> SelfTest.require("close TLS connections", () -> TlsConnection.canBeClosed(system, () -> other, Duration.ofMillis(200))))
+        assertThatThrownBy(() -> SelfTest.require(
+                        "close TLS connections",
+                        () -> TlsConnection.canBeClosed(system, () -> other, Duration.ofMillis(200))))
                 .isInstanceOf(IncompatibleLibrariesException.class)
                 .hasMessageContaining("cannot close TLS connections");
     }
 
     @Test
     void refusesWhenNoActorIsFound() {
-        assertThatThrownBy(() -> SelfTest.require("close TLS connections", () -> TlsConnection.canBeClosed(system, TlsConnectionTest::none, LIMIT)))
+        assertThatThrownBy(() -> SelfTest.require(
+                        "close TLS connections",
+                        () -> TlsConnection.canBeClosed(system, TlsConnectionTest::none, LIMIT)))
                 .isInstanceOf(IncompatibleLibrariesException.class)
                 .hasMessageContaining("cannot close TLS connections");
     }

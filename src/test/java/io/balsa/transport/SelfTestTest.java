@@ -1,9 +1,9 @@
 package io.balsa.transport;
 
-import io.balsa.platform.PekkoVersions;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.system.IncompatibleLibrariesException;
+import io.balsa.platform.PekkoVersions;
 import org.apache.pekko.Version;
 import org.junit.jupiter.api.Test;
 

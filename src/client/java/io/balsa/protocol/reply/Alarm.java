@@ -61,6 +61,12 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** The members do not have the same state machines. */
     public static final String MACHINES_DIFFER = "machines-differ";
 
+    /** A set of shards is not placed, a move cannot go on, or a shard has two voters in one zone. */
+    public static final String SHARD_PLACEMENT = "shard-placement";
+
+    /** This node keeps the folder of a shard that has moved away, because the shard may lack some of its entries. */
+    public static final String FOLDER_KEPT = "folder-kept";
+
     /** The names of all alarms of this version. */
     public static final List<String> NAMES = List.of(
             OTHER_HISTORY,
@@ -78,5 +84,7 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             FOLDER_LOST,
             ADDRESS_DIFFERS,
             SNAPSHOT_REFUSED,
-            MACHINES_DIFFER);
+            MACHINES_DIFFER,
+            SHARD_PLACEMENT,
+            FOLDER_KEPT);
 }

@@ -47,7 +47,8 @@ public record RefusedCommand(Cause cause, long used, long limit) {
                             + " give every node more heap or a larger raft.quota";
                 case SKIPPED -> "do not send it again before the state machine is fixed";
                 case SESSIONS_FULL ->
-                    "client.sh session list shows who holds what, and client.sh session close ends a session";
+                    "in this group, session list shows who holds what, and session close ends a session;"
+                            + " client.sh diagnose prints both commands";
             };
         }
     }

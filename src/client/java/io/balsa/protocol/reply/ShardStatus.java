@@ -1,5 +1,6 @@
 package io.balsa.protocol.reply;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.InternalApi;
 import java.util.List;
@@ -12,7 +13,10 @@ import java.util.Optional;
  * @param leader empty if the node hears none; the following values are that leader's
  * @param missing the nodes that should vote, but are silent, have lost their folder, or still catch up
  * @param usedBytes the size of the state, on the heap and on disk together
- * @param alarms the names of the leader's critical alarms */
+ * @param alarms the names of the leader's critical alarms
+ * @param voters the nodes whose votes count; nodes before 1.2.0 do not send them
+ * @param obstacle why the move cannot go on without an operator, with the next step
+ */
 @InternalApi
 public record ShardStatus(
         String group,
@@ -22,7 +26,9 @@ public record ShardStatus(
         @JsonProperty(required = true) Optional<String> leader,
         List<String> missing,
         long usedBytes,
-        List<String> alarms) {
+        List<String> alarms,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> voters,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> obstacle) {
     public static final String SETTLED = "settled";
     public static final String PLANNED = "planned";
     public static final String MOVING = "moving";
@@ -35,5 +41,10 @@ public record ShardStatus(
     /** Whether the node has the shard, or is to get it. */
     public boolean concerns(String node) {
         return nodes.contains(node) || wanted.contains(node);
+    }
+
+    /** Returns the number of its voters. If no leader names them, it is the number of its nodes. */
+    public int replicas() {
+        return voters.orElse(nodes).size();
     }
 }

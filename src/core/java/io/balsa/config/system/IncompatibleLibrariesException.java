@@ -1,9 +1,9 @@
 package io.balsa.config.system;
 
-import io.balsa.platform.PekkoVersions;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
+import io.balsa.platform.PekkoVersions;
 import java.util.function.Supplier;
 import org.apache.pekko.Version;
 import scala.util.Properties;
@@ -16,7 +16,6 @@ import scala.util.Properties;
 @LowLevel
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
-
 
     private static final String NEEDED = "Balsa needs Java 17 or newer, " + PekkoVersions.RANGE
             + " for one Scala (all artifacts end in _2.13, or with balsa-pekko_3 all in _3), and the Jackson of that"

@@ -348,9 +348,9 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
      * @param last whether the applier will apply nothing more before its next message
      */
     private void publish(boolean last) {
+        parts.applied().uses(sessions.usage()); // first, so that it is never older than the index
         parts.applied().advance(lastApplied);
         parts.applied().expiresAt(sessions.nextExpiry());
-        parts.applied().uses(sessions.usage());
         store.requireHeap(parts.applied().usage().onDisk());
         store.poll();
         if (last && queries.isEmpty() && !snapshots.isDue()) {

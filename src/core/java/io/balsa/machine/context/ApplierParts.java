@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 @InternalApi
 public record ApplierParts(
+        String group,
         HostedMachine machine,
         ActorRef<? super LogRead.Read> reader,
         ActorRef<? super Local> raft,

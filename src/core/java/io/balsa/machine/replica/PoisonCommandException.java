@@ -2,6 +2,8 @@ package io.balsa.machine.replica;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.DueHandlerException;
+import io.balsa.model.Advice;
+import io.balsa.model.ShardSet;
 
 /** A state machine has thrown an exception or an error while it applied a committed command. */
 @InternalApi
@@ -13,8 +15,8 @@ public final class PoisonCommandException extends IllegalStateException {
 
     private final String problem;
 
-    PoisonCommandException(long index, String machine, Throwable cause) {
-        super(problem(index, machine, cause) + ". " + nextStep(index), cause);
+    PoisonCommandException(String group, long index, String machine, Throwable cause) {
+        super(message(group, index, problem(index, machine, cause)), cause);
         this.problem = problem(index, machine, cause);
     }
 
@@ -28,9 +30,11 @@ public final class PoisonCommandException extends IllegalStateException {
                 + (cause instanceof DueHandlerException ? OF_A_TIMER : "");
     }
 
-    private static String nextStep(long index) {
-        return "Start the node again, with fixed code if you have it. If it fails again, the node stays up, and"
-                + " client.sh log skip " + index + " makes all nodes skip the command";
+    private static String message(String group, long index, String problem) {
+        String skip = Advice.command(group, "log skip " + index) + " makes all nodes skip the command";
+        return (ShardSet.mayBeShard(group) ? group + ": " : "") + problem
+                + ". Start the node again, with fixed code if you have it. If it fails again, the node stays up, and "
+                + skip;
     }
 
     /** Returns the cause as one short line, because its message may contain a client's text of any length. */

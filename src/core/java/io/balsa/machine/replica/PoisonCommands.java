@@ -141,7 +141,7 @@ public final class PoisonCommands {
     public PoisonCommandException failed(long index, String machine, Throwable failure) {
         store.requireSound();
         files.savePoisonIndex(index);
-        return new PoisonCommandException(index, machine, failure);
+        return new PoisonCommandException(parts.group(), index, machine, failure);
     }
 
     /** Does what {@link Interrupts#clearedAfter} does, but allocates no lambda for each command. */

@@ -32,6 +32,7 @@ public final class ReplayCheck {
     private final SchemaMachine[] typed;
     private final ApplierParts parts;
     private final Logger log;
+
     private Optional<AppliedFile> applied = Optional.empty();
     private int warnings;
 
@@ -77,11 +78,15 @@ public final class ReplayCheck {
         } else if (refusing != null && !before.wasRefused(index)) {
             throw stop(index, "was applied before, and now " + reading(refusing, command, result), "");
         } else if (refusing == null && before.wasRefused(index)) {
-            throw stop(
-                    index,
-                    "was refused before, because it could not be read, and this code would apply it",
-                    IF_WRONG_BEFORE);
+            throw wouldApply(index);
         }
+    }
+
+    static FolderRefusedException wouldApply(long index) {
+        return stop(
+                index,
+                "was refused before, because it could not be read, and this code would apply it",
+                IF_WRONG_BEFORE);
     }
 
     private boolean isForMissingMachine(byte[] command) {
@@ -132,7 +137,7 @@ public final class ReplayCheck {
         }
     }
 
-    private static FolderRefusedException stop(long index, String problem, String otherwise) {
+    static FolderRefusedException stop(long index, String problem, String otherwise) {
         return new FolderRefusedException("the command at index " + index + " " + problem
                 + ". Bring the old records, constructors and codecs back, and make the change a new version; nothing"
                 + " is lost" + otherwise);

@@ -9,6 +9,7 @@ import io.balsa.storage.FolderRefusedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The versions that the state machines of one server support.
@@ -87,22 +88,31 @@ public record SupportedVersions(List<MachineVersion> machines) {
      * @throws FolderRefusedException when it cannot
      */
     public void require(Decisions then) {
-        then.versions().forEach((name, version) -> {
+        objectionTo(then).ifPresent(reason -> {
+            throw new FolderRefusedException(reason);
+        });
+    }
+
+    /** Returns why this server does not support the versions of a part of a log, with the next step. */
+    public Optional<String> objectionTo(Decisions then) {
+        for (String name : then.versions().keySet()) {
+            int version = then.version(name);
             int newest = range(name).newest();
             if (version > newest) {
-                throw new FolderRefusedException("the cluster has moved the state machine " + name + " to version "
+                return Optional.of("the cluster has moved the state machine " + name + " to version "
                         + version + ", and this code supports only up to version " + newest
                         + ": start the node with the newer code; nothing is lost");
             }
-        });
+        }
         for (MachineVersion own : running(then)) {
             if (own.played() < own.oldest()) {
-                throw new FolderRefusedException("the log or snapshot has version " + own.played()
+                return Optional.of("the log or snapshot has version " + own.played()
                         + " of the state machine " + own.machine() + ", and this code supports only from version "
                         + own.oldest() + " on: start the node with code that also supports version " + own.played()
                         + "; nothing is lost");
             }
         }
+        return Optional.empty();
     }
 
     private MachineVersion range(String name) {

@@ -1,10 +1,10 @@
 package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
-import io.balsa.role.discovery.Joining;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Hello;
+import io.balsa.role.discovery.Joining;
 import io.balsa.role.state.Node;
 import io.balsa.role.time.Clock;
 import java.time.Duration;
@@ -68,9 +68,9 @@ public final class Greetings {
             node.logger()
                     .error(
                             "{} has no vote: its disk was set back to an older state after it had acknowledged more;"
-                                    + " run client.sh member replace {}",
+                                    + " run {}",
                             node.id(),
-                            node.id());
+                            node.command("member replace " + node.id()));
         }
     }
 

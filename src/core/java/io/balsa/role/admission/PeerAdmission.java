@@ -1,8 +1,6 @@
 package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
-import io.balsa.role.discovery.Founding;
-import io.balsa.role.discovery.Joining;
 import io.balsa.measure.Measures;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
@@ -16,6 +14,8 @@ import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.role.discovery.Founding;
+import io.balsa.role.discovery.Joining;
 import io.balsa.role.state.Node;
 import io.balsa.role.time.Clock;
 import java.time.Duration;
@@ -33,11 +33,11 @@ import java.util.TreeSet;
 public final class PeerAdmission {
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(1);
 
-    private static final String SET_BACK = "its disk was set back to an older state and lacks what it had acknowledged;"
-            + " run client.sh member replace ";
+    private static final String SET_BACK =
+            "its disk was set back to an older state and lacks what it had acknowledged; run ";
 
     private static final String WIPED = "its data folder is not the one it had before; a wiped node must not vote as if"
-            + " it remembered: bring its old folder back, or use client.sh member replace";
+            + " it remembered: bring its old folder back, or use ";
 
     private static final String SAME_NAME =
             "another process runs under its name, with another data folder; stop that one, or"
@@ -178,7 +178,7 @@ public final class PeerAdmission {
 
     /** Reports that a voter lacks entries that it had acknowledged to this leader. */
     public void reportSetBack(NodeId peer) {
-        report(peer, SET_BACK + peer);
+        report(peer, SET_BACK + node.command("member replace " + peer));
     }
 
     /** Refuses a leader whose request would replace an entry that is committed here. */
@@ -292,10 +292,13 @@ public final class PeerAdmission {
             return Optional.of("it is not a member of this cluster, and has not said how it is reached");
         }
         if (knownStorage.isPresent() && knownStorage.get() == Configuration.SET_BACK) {
-            return Optional.of(SET_BACK + sender.from());
+            return Optional.of(SET_BACK + node.command("member replace " + sender.from()));
         }
         if (knownStorage.isPresent() && knownStorage.get() != sender.storage()) {
-            return Optional.of(node.peers().link(sender.from()).isHeardRecently() ? SAME_NAME : WIPED);
+            return Optional.of(
+                    node.peers().link(sender.from()).isHeardRecently()
+                            ? SAME_NAME
+                            : WIPED + node.command("member replace"));
         }
         return misconfigured.contains(sender.from()) ? Optional.of(differingMembers()) : Optional.empty();
     }

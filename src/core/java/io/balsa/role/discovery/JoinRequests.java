@@ -82,7 +82,7 @@ public final class JoinRequests {
         }
         boolean due = refusal.isEmpty()
                 && change.hasQuorum(now, followers.reachableMembers())
-                && (isNew || learners.hasCaughtUp(request));
+                && (isNew || learners.isReady(request));
         return due ? Optional.of(change) : Optional.empty();
     }
 
@@ -98,7 +98,7 @@ public final class JoinRequests {
         } else if (change.refusal(now).isPresent()) {
             return Optional.of("a member has its address or a similar name; see client.sh member list");
         }
-        return upkeep.objectionToJoining(peer);
+        return upkeep.objectionToVote(peer);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.balsa.InternalApi;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.role.state.Node;
-import io.balsa.role.state.Replica;
 import io.balsa.role.time.ElectionTimeout;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,19 +56,17 @@ public final class CampaignTimer {
     }
 
     /**
-     * Whether the replica lets this server campaign at this election timeout. A server that may lead only to hand over
-     * campaigns as a last resort: when an eligible voter is up but has not been elected for several timeouts, for
-     * instance because its log is shorter.
+     * Whether this server lets this election timeout pass, because it may lead only to hand over. It campaigns as a
+     * last resort: when an eligible voter is up but has not been elected for several timeouts, for instance because its
+     * log is shorter.
      */
-    public boolean isEligible() {
-        Replica.Eligibility own = node.replica().eligibility(node.id());
-        if (own.mayLead()) {
-            return true;
+    public boolean leavesItToOthers() {
+        if (node.replica().eligibility(node.id()).mayLead()) {
+            return false;
         }
         timeoutsInARow++;
-        return own == Replica.Eligibility.ONLY_TO_HAND_OVER
-                && timeoutsInARow > TIMEOUTS_BEFORE_LAST_RESORT
-                && node.configuration().members().keySet().stream().anyMatch(this::isUpAndEligible);
+        return timeoutsInARow <= TIMEOUTS_BEFORE_LAST_RESORT
+                || node.configuration().members().keySet().stream().noneMatch(this::isUpAndEligible);
     }
 
     private boolean isUpAndEligible(NodeId member) {

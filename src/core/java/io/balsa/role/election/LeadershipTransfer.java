@@ -351,7 +351,8 @@ public final class LeadershipTransfer {
 
     private Transferred ineligible(AdminRequest.Transfer request) {
         String id = request.to().orElseThrow();
-        String reason = id + " is suspended, and cannot lead until client.sh refill " + id + " has replaced its state";
+        String reason =
+                id + " is suspended, and cannot lead until " + node.command("refill " + id) + " has replaced its state";
         return new Transferred(
                 request.request(), node.currentTerm(), Optional.of(Refusal.IN_VAIN), Optional.of(reason));
     }

@@ -56,10 +56,15 @@ public final class CatchUp {
         if (verdict == Verdict.WAIT && match >= goal) {
             finishRound(now, last);
         }
-        if (verdict == Verdict.WAIT && now - startedAt > limits.timeout().toNanos()) {
+        if (verdict == Verdict.WAIT && isOverdue(now)) {
             verdict = Verdict.TOO_SLOW;
         }
         return verdict;
+    }
+
+    /** Whether the time for all rounds together is over. */
+    boolean isOverdue(long now) {
+        return now - startedAt > limits.timeout().toNanos();
     }
 
     private void finishRound(long now, long last) {

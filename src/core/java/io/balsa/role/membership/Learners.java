@@ -31,11 +31,16 @@ public final class Learners {
         learners.keySet().removeIf(peer -> !now.isLearner(peer));
     }
 
+    /** Whether the learner that greets has the log and the state of the voters. */
+    public boolean isReady(Hello request) {
+        return hasCaughtUp(request) && reconfiguration.isProven(request.sender().from());
+    }
+
     /**
      * Whether the folder that greets has caught up just now, and holds the newest configuration, which may be
      * younger than the round. After any verdict the rounds begin again.
      */
-    public boolean hasCaughtUp(Hello request) {
+    private boolean hasCaughtUp(Hello request) {
         NodeId peer = request.sender().from();
         Progress progress = followers.get(peer);
         long now = node.clock().now();

@@ -83,11 +83,11 @@ public record MembershipChange(
         return new MembershipChange(Collections.emptySortedMap(), none, none, new TreeSet<>(Set.of(node)), none);
     }
 
-    /** The change that gives a learner a vote, and removes a voter. */
-    static MembershipChange swapping(NodeId learner, NodeId voter) {
+    /** The change that gives a learner a vote, and removes these voters. */
+    static MembershipChange swapping(NodeId learner, List<NodeId> voters) {
         SortedSet<NodeId> none = Collections.emptySortedSet();
         return new MembershipChange(
-                Collections.emptySortedMap(), new TreeSet<>(Set.of(learner)), none, new TreeSet<>(Set.of(voter)), none);
+                Collections.emptySortedMap(), new TreeSet<>(Set.of(learner)), none, new TreeSet<>(voters), none);
     }
 
     /** Returns the reason why the change is impossible with the present members; empty when it is possible. */

@@ -22,7 +22,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -204,10 +203,16 @@ public final class Reconfiguration {
 
     /** Returns why one of the servers that are to become members or voters must not. */
     private Optional<String> objection(MembershipChange change) {
-        return Stream.of(change.add().keySet(), change.promote(), change.renew())
-                .flatMap(Set::stream)
-                .flatMap(peer -> upkeep.objectionToJoining(peer).stream())
+        Stream<NodeId> joining = Stream.concat(change.add().keySet().stream(), change.renew().stream());
+        return Stream.concat(
+                        joining.map(upkeep::objectionToJoining),
+                        change.promote().stream().map(upkeep::objectionToVote))
+                .flatMap(Optional::stream)
                 .findFirst();
+    }
+
+    boolean isProven(NodeId learner) {
+        return upkeep.isProven(learner);
     }
 
     private void advance(PendingChange pendingChange, Configuration now) {
@@ -262,13 +267,18 @@ public final class Reconfiguration {
         long now = node.clock().now();
         long last = node.log().last().index();
         Progress progress = followers.get(newcomer);
-        Verdict verdict = pendingChange
-                .newcomers()
-                .computeIfAbsent(newcomer, absent -> beginCatchUp())
-                .judge(now, progress.matchIndex(), last);
+        CatchUp catchUp = pendingChange.newcomers().computeIfAbsent(newcomer, absent -> beginCatchUp());
+        Verdict verdict = catchUp.judge(now, progress.matchIndex(), last);
         boolean unreachable = !followers.reachableMembers().contains(newcomer)
                 || progress.storage().isEmpty();
-        return unreachable && verdict == Verdict.CAUGHT_UP ? Verdict.TOO_SLOW : verdict;
+        if (verdict != Verdict.CAUGHT_UP) {
+            return upkeep.objectionToJoining(newcomer).isPresent() ? Verdict.TOO_SLOW : verdict;
+        } else if (unreachable || upkeep.objectionToVote(newcomer).isPresent()) {
+            return Verdict.TOO_SLOW;
+        } else if (isProven(newcomer)) {
+            return Verdict.CAUGHT_UP;
+        }
+        return catchUp.isOverdue(now) ? Verdict.TOO_SLOW : Verdict.WAIT;
     }
 
     /** The ids of the data folders that the voters and the learners are known by. */

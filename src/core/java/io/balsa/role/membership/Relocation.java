@@ -6,6 +6,7 @@ import io.balsa.model.NodeId;
 import io.balsa.role.replication.Followers;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Moves a group to its {@link Replica.Destination}. The leader adds each new server as a learner, and swaps it
- * for an old voter in one joint change when it has caught up. So the group never has fewer voters than before.
+ * for an old voter in one joint change when it has shown the same state. So the group never has fewer working voters
+ * than before, and gets no second voter in a zone.
  *
  * <p>Each step follows from the configuration alone, so the next leader continues where this one has stopped.
  */
@@ -67,14 +69,18 @@ public final class Relocation {
             return Optional.ofNullable(destination.addresses().get(server))
                     .map(address -> MembershipChange.adding(server, address));
         }
-        boolean swaps = !surplus.isEmpty()
+        List<NodeId> leaving = surplus.stream().filter(now::isVoter).toList();
+        List<NodeId> displaced = destination.displacedBy(server, leaving);
+        if (displaced.size() > 1 && !Collections.disjoint(displaced, followers.reachableMembers())) {
+            return Optional.empty(); // a server that is up is about to name its zone
+        }
+        boolean replacesAny = displaced.isEmpty()
                 && now.voters().size() >= destination.voters().size();
         return node.peers()
                 .lastHello(server)
                 .filter(hello ->
                         now.isLearner(server) && destination.isPrepared().test(hello))
-                .filter(learners::hasCaughtUp)
-                .map(hello ->
-                        swaps ? MembershipChange.swapping(server, surplus.get(0)) : MembershipChange.promoting(server));
+                .filter(learners::isReady)
+                .map(hello -> MembershipChange.swapping(server, replacesAny ? leaving.subList(0, 1) : displaced));
     }
 }

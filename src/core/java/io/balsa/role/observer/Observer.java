@@ -16,6 +16,11 @@ public interface Observer {
     /** Called on the server's thread when it has recovered from its disk, before it takes part in the cluster. */
     void recovered(Inspection inspection);
 
+    /** Returns the observer of a shard's server in the same process. */
+    default Observer ofShard(String group) {
+        return inspection -> {};
+    }
+
     /** Called on the server's thread when it has become leader, before it sends anything as leader. */
     default void elected(Leadership leadership) {}
 

@@ -6,6 +6,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.RaftMessage;
@@ -207,7 +208,13 @@ public final class Recorder {
         audited = Optional.of(request);
         String line =
                 what.substring(0, Math.min(what.length(), MAX_AUDIT_LENGTH)).replaceAll("\\p{Cntrl}+", " ");
-        AUDIT.info("{} is asked by {}: {}", id(), request.replyTo().path().address(), line);
+        String group = request.target().group();
+        AUDIT.info(
+                "{}{} is asked by {}: {}",
+                ShardSet.mayBeShard(group) ? group + ": " : "",
+                id(),
+                request.replyTo().path().address(),
+                line);
     }
 
     /** Returns a link that counts the messages sent on it and, if there is a trace, records them. */

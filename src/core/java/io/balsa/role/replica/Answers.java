@@ -1,5 +1,6 @@
 package io.balsa.role.replica;
 
+import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply.Begun;
@@ -7,7 +8,8 @@ import io.balsa.protocol.reply.AdminReply.Begun.Refusal;
 import java.util.Optional;
 
 /** The answers to an operator who asks to verify, skip or refill. */
-final class Answers {
+@InternalApi
+public final class Answers {
     static final String OLD_FORMATS = "the cluster is below format level " + FormatLevel.FOURTH
             + "; start all members with this version, and remove raft.format-level from their settings";
 
@@ -17,11 +19,11 @@ final class Answers {
         return new Begun(request.request(), index, Optional.empty(), "");
     }
 
-    static Begun refused(AdminRequest request, String reason) {
+    public static Begun refused(AdminRequest request, String reason) {
         return new Begun(request.request(), 0, Optional.of(Refusal.REFUSED), reason);
     }
 
-    static Begun notReady(AdminRequest request) {
+    public static Begun notReady(AdminRequest request) {
         return new Begun(request.request(), 0, Optional.of(Refusal.NOT_READY), "");
     }
 

@@ -65,8 +65,8 @@ final class DigestCheck {
                         Alarm.REPLICAS_DIFFER,
                         isDifferenceCertain(),
                         problem,
-                        "run client.sh verify to see all members, fix the state machine,"
-                                + " then run client.sh refill NODE for each wrong one"));
+                        "run " + node.command("verify") + " to see all members, fix the state machine, then run "
+                                + node.command("refill NODE") + " for each wrong one"));
     }
 
     /**

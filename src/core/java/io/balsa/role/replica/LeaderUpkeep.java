@@ -23,6 +23,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
     private final AppliedIndex applied;
     private final Replica.Proposer leader;
     private final VerificationSchedule schedule;
+    private final LearnerCheck learners;
     private final long electedAt;
     private long snapshotAskedAt;
     private long snapshotAskedFor = -1;
@@ -33,6 +34,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         this.applied = applied;
         this.leader = leader;
         this.schedule = new VerificationSchedule(node, own.digestCheck, this::propose);
+        this.learners = new LearnerCheck(node, own, schedule);
         this.electedAt = node.clock().now();
     }
 
@@ -54,7 +56,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         if (own.levels.isAheadOf(now)) {
             leader.appendConfiguration(own.quotas.agreed(now.atFormatLevel(own.levels.agreed())));
         } else {
-            own.versions.raised(now).ifPresent(leader::appendConfiguration);
+            own.versions.raised(now, own.placement).ifPresent(leader::appendConfiguration);
         }
     }
 
@@ -69,6 +71,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
             keepQuota();
             keepShards();
             keepReplicas();
+            learners.tick();
         }
     }
 
@@ -93,7 +96,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
 
     private void keepShards() {
         if (leader.mayReconfigure()) {
-            own.shard.flatMap(ShardReplica::newerOrder).or(own.layouts::next).ifPresent(this::decide);
+            own.placement.next().ifPresent(this::decide);
         }
     }
 
@@ -155,18 +158,29 @@ final class LeaderUpkeep implements Replica.Upkeep {
 
     @Override
     public Optional<String> objectionToJoining(NodeId peer) {
-        return own.versions.isBehind(peer) ? Optional.of(peer + LocalReplica.TOO_OLD) : own.objectionTo(peer);
+        return own.versions.isBehind(peer)
+                ? Optional.of(peer + LocalReplica.TOO_OLD)
+                : own.objectionTo(peer).or(() -> own.machines.objectionTo(peer));
+    }
+
+    @Override
+    public Optional<String> objectionToVote(NodeId peer) {
+        return objectionToJoining(peer).or(() -> learners.objectionTo(peer));
+    }
+
+    @Override
+    public boolean isProven(NodeId learner) {
+        return objectionToVote(learner).isEmpty() && learners.isProven(learner);
     }
 
     @Override
     public Optional<String> objectionToChange(AdminRequest.Members change) {
-        return own.shard.isPresent() ? own.shard.get().objectionTo(change) : own.layouts.objectionTo(change);
+        return own.placement.objectionTo(change);
     }
 
     @Override
     public Optional<Replica.Destination> destination() {
-        return own.shard.flatMap(
-                shard -> shard.destination(peer -> objectionToJoining(peer).isEmpty()));
+        return own.placement.destination(this);
     }
 
     @Override
@@ -176,13 +190,14 @@ final class LeaderUpkeep implements Replica.Upkeep {
         } else if (request instanceof AdminRequest.Verify) {
             return schedule.verify(request, own.poison.index());
         } else if (request instanceof AdminRequest.ListShards) {
-            return own.layouts.list(request);
+            return own.placement.list(request);
         } else if (request instanceof AdminRequest.MoveShards move) {
-            return leader.mayReconfigure() ? own.layouts.move(move, this::decide) : Answers.notReady(request);
+            return leader.mayReconfigure() ? own.placement.move(move, this::decide) : Answers.notReady(request);
         }
         return Answers.refused(
                 request,
-                node.id() + " leads, and a refill copies the leader's state; first run client.sh leader transfer");
+                node.id() + " leads, and a refill copies the leader's state; first run "
+                        + node.command("leader transfer"));
     }
 
     /** An operator asks to skip a command. Repeating the request is idempotent. */

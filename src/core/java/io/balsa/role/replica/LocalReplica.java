@@ -6,23 +6,23 @@ import io.balsa.machine.StateMachine;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.StoreUsage;
 import io.balsa.machine.quota.Usage;
-import io.balsa.machine.version.SupportedVersions;
+import io.balsa.machine.version.MachineCodes;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.StoreStatus;
-import io.balsa.role.state.HostedShards;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.store.Engine;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -43,16 +43,17 @@ public final class LocalReplica implements Replica {
     final Quotas quotas;
     final FormatLevels levels;
     final MachineVersions versions;
-    final ShardLayouts layouts;
+    final Placement placement;
+    final PeerMachines machines;
 
-    /** Present if this group is a shard. */
-    final Optional<ShardReplica> shard;
+    /** The state machines in which a comparison can prove that a replica is wrong. */
+    final Set<String> exactDigests;
 
     private final Node node;
     private final AppliedIndex applied;
     private final Runnable greet;
     private final Suspension suspension;
-    private final PeerMachines machines;
+
     private final AlarmLog alarmLog;
     private final Supplier<List<Alarm>> ofProcess;
 
@@ -60,9 +61,9 @@ public final class LocalReplica implements Replica {
     private long replacedAt;
 
     /** The state machine with what it supports. Create it before the applier starts, because that calls the machine. */
-    public record Code(StateMachine machine, SupportedVersions supported, HostedShards shards) {
-        public static Code of(StateMachine machine, HostedShards shards) {
-            return new Code(machine, SupportedVersions.of(machine), shards);
+    public record Code(StateMachine machine, MachineCode described, Placement.Factory placement) {
+        public static Code of(StateMachine machine, Placement.Factory placement) {
+            return new Code(machine, MachineCodes.of(machine), placement);
         }
     }
 
@@ -89,18 +90,14 @@ public final class LocalReplica implements Replica {
         this.refill = new Refill(node, others);
         this.poison = new Poison(node, others);
         this.store = new StoreHealth(node);
-        this.quotas = new Quotas(node, others, applied, code.machine(), this::share);
+        this.placement = code.placement().create(node, others, applied);
+        this.quotas = new Quotas(node, others, applied, code.machine(), placement::share);
         this.levels = new FormatLevels(node, others);
         this.versions = new MachineVersions(node, others, levels, code, files);
-        this.machines = new PeerMachines(node, others, code.machine());
-        this.layouts = new ShardLayouts(node, others, applied, code.shards().main());
-        this.shard = code.shards().shard().map(host -> new ShardReplica(node, applied, host));
-        this.alarmLog = new AlarmLog(node);
-    }
+        this.machines = new PeerMachines(node, others, code.described());
 
-    /** Returns this group's part of the node's quotas. */
-    private double share() {
-        return shard.isPresent() ? shard.get().share() : layouts.share();
+        this.exactDigests = MachineCodes.withExactDigest(code.machine());
+        this.alarmLog = new AlarmLog(node);
     }
 
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
@@ -133,25 +130,19 @@ public final class LocalReplica implements Replica {
 
     @Override
     public int priority() {
-        return isSuspended() || poison.isOvertaken() ? 0 : usualPriority();
+        return isSuspended() || poison.isOvertaken() ? 0 : placement.priority();
     }
 
     @Override
     public boolean defersTo(NodeId peer) {
         int own = priority();
-        return node.peers().link(peer).priority() > own
-                && (own == 0 || shard.isEmpty() || shard.get().isToLead(peer));
+        return node.peers().link(peer).priority() > own && (own == 0 || placement.isToLead(peer));
     }
 
     @Override
     public boolean mayReplicateTo(NodeId member) {
-        return shard.isEmpty() || shard.get().mayReplicateTo(member);
-    }
-
-    private int usualPriority() {
-        return shard.isPresent()
-                ? shard.get().priority()
-                : node.settings().membership().priority();
+        return !node.configuration().isLearner(member)
+                || (placement.mayReplicateTo(member) && machines.mayGetLog(member));
     }
 
     @Override
@@ -216,9 +207,10 @@ public final class LocalReplica implements Replica {
                 node.committedConfiguration().decisions().skipped(),
                 versions.running(),
                 quotas.ownOnDisk(),
-                Optional.of(machines.own()),
-                layouts.declared(),
-                shard.flatMap(ShardReplica::savedRevision));
+                Optional.of(machines.code().machines()),
+                placement.declared(),
+                placement.savedRevision(),
+                Optional.of(machines.code().schemas()));
     }
 
     @Override
@@ -236,7 +228,7 @@ public final class LocalReplica implements Replica {
                 alarms(),
                 versions.running(),
                 applied.engine().map(engine -> storeStatus(usage.onDisk(), engine)),
-                layouts.sets());
+                placement.sets());
     }
 
     private StoreStatus storeStatus(StoreUsage usage, Engine.Stats engine) {
@@ -252,7 +244,7 @@ public final class LocalReplica implements Replica {
     }
 
     private List<Alarm> alarms() {
-        List<Alarm> alarms = new ArrayList<>(applied.usage().alarms());
+        List<Alarm> alarms = quotas.alarms();
         digestCheck.alarm().ifPresent(alarms::add);
         refill.alarm(suspension.reason()).ifPresent(alarms::add);
         alarms.addAll(ofProcess.get());
@@ -263,14 +255,14 @@ public final class LocalReplica implements Replica {
         alarms.addAll(node.otherHistories().alarms(node.settings().membership().join()));
         node.peers().addresses().alarm().ifPresent(alarms::add);
         machines.alarm().ifPresent(alarms::add);
-        shard.ifPresent(own -> alarms.replaceAll(own::namingShard));
+        alarms.addAll(placement.alarms());
         return alarms;
     }
 
     @Override
     public AdminReply handle(AdminRequest request, Optional<NodeId> leader) {
         if (request instanceof AdminRequest.ListShards) {
-            return layouts.list(request);
+            return placement.list(request);
         } else if (!(request instanceof AdminRequest.Refill)) {
             return Answers.notLeader(request);
         }
@@ -320,6 +312,7 @@ public final class LocalReplica implements Replica {
 
     @Override
     public void onCommit(long index) {
+        versions.beforeApplying();
         poison.announceSkipped(index);
     }
 
@@ -342,11 +335,10 @@ public final class LocalReplica implements Replica {
         suspension.tick();
         digestCheck.compare();
         versions.saveSchemas();
-        layouts.tick();
         machines.compare();
         List<Alarm> alarms = alarms();
         alarmLog.update(alarms);
-        shard.ifPresent(own -> own.report(alarms));
+        placement.tick(alarms);
     }
 
     @Override

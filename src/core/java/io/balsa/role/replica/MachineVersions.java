@@ -6,11 +6,15 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.reply.MachineVersion;
 import io.balsa.role.state.Node;
 import io.balsa.storage.ReplicaFiles;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Which versions of the state machines the members support. The cluster runs the newest that all of them do. */
 final class MachineVersions {
@@ -19,13 +23,18 @@ final class MachineVersions {
     private final FormatLevels levels;
     private final SupportedVersions supported;
     private final RecordedSchemas schemas;
+    private final MachineCode code;
+
+    /** A server that joins records no schemas before its first entry, so that it can still get the right code. */
+    private boolean isBlank;
 
     /** @throws io.balsa.storage.FolderRefusedException when the log has a version that the machines do not support */
     MachineVersions(Node node, PeerReplicas others, FormatLevels levels, LocalReplica.Code code, ReplicaFiles files) {
         this.node = node;
         this.others = others;
         this.levels = levels;
-        this.supported = code.supported();
+        this.supported = new SupportedVersions(code.described().versions());
+        this.code = code.described();
         node.log()
                 .configurationsFrom(node.logCompaction().last().index())
                 .forEach(next -> supported.require(next.decisions()));
@@ -40,7 +49,10 @@ final class MachineVersions {
                         Optional.of(decisions).filter(any -> node.log().last().index() > 0),
                         node.settings().membership().join())
                 .forEach(warning -> node.logger().warn("{}: {}", node.id(), warning));
-        schemas.save(decisions);
+        this.isBlank = node.settings().membership().join() && node.log().last().index() == 0;
+        if (!isBlank) {
+            schemas.save(decisions);
+        }
     }
 
     /** The versions that this server supports, and those that it runs. */
@@ -50,7 +62,16 @@ final class MachineVersions {
 
     /** Records the schemas of the committed versions, with which the next start compares its code. */
     void saveSchemas() {
-        schemas.save(node.committedConfiguration().decisions());
+        isBlank &= node.log().last().index() == 0;
+        if (!isBlank) {
+            schemas.save(node.committedConfiguration().decisions());
+        }
+    }
+
+    void beforeApplying() {
+        if (isBlank) {
+            saveSchemas();
+        }
     }
 
     /** Whether the peer has said that its state machines do not support the cluster's versions yet. */
@@ -73,20 +94,31 @@ final class MachineVersions {
 
     /**
      * Returns the configuration with the newest versions that all members support, if those are newer. A silent member
-     * may be starting with other code than it has named, so the leader waits for it.
+     * may be starting with other code than it has named, so the leader waits for it. A shard also waits for the
+     * nodes without a replica: until the last node has the new code, an operator can go back to the old one.
      */
-    Optional<Configuration> raised(Configuration now) {
+    Optional<Configuration> raised(Configuration now, Placement placement) {
         if (!supported.isAheadOf(now.decisions()) || !node.memberStatus().isVoter()) {
             return Optional.empty();
         }
         if (now.formatLevel() < FormatLevel.FOURTH || levels.agreed() < FormatLevel.FOURTH) {
             return Optional.empty();
         }
-        List<SupportedVersions> ofOthers = others.ofMembers().values().stream()
-                .map(other -> new SupportedVersions(other.versions()))
-                .toList();
-        Decisions next = supported.sharedWith(ofOthers, now.decisions());
-        boolean newer = ofOthers.size() == now.members().size() - 1 && !next.equals(now.decisions());
-        return newer ? Optional.of(now.with(next)) : Optional.empty();
+        Collection<Hello.Replica> members = others.ofMembers().values();
+        return placement
+                .codeOfHosts()
+                .filter(hosts -> members.size() == now.members().size() - 1 && haveOwnRecords(hosts, members))
+                .map(hosts -> Stream.concat(
+                        hosts.stream().map(MachineCode::versions),
+                        members.stream().map(Hello.Replica::versions)))
+                .map(versions -> supported.sharedWith(
+                        versions.map(SupportedVersions::new).toList(), now.decisions()))
+                .filter(next -> !next.equals(now.decisions()))
+                .map(now::with);
+    }
+
+    private boolean haveOwnRecords(List<MachineCode> hosts, Collection<Hello.Replica> members) {
+        return Stream.concat(hosts.stream(), members.stream().flatMap(member -> member.code().stream()))
+                .allMatch(other -> other.otherRecordsThan(code, node.id()).isEmpty());
     }
 }

@@ -1,12 +1,11 @@
 package io.balsa.role.replica;
 
-import io.balsa.machine.HostedMachines;
-import io.balsa.machine.StateMachine;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,16 +32,12 @@ import java.util.stream.Stream;
  * one wrong node must not stop the whole cluster.
  */
 final class PeerMachines {
-    private static final String BUILT_IN = "balsa.";
-
-    /**
-     * The name of the built-in key-value machine. It has a section of its own in snapshots exactly when the main
-     * machine is not the key-value store, so that section shows that the program has its own main machine.
-     */
-    private static final String KEYS = "balsa.keys";
+    private static final String SAME_CODE =
+            "start all nodes with the same code and state machines, and make any change a new version";
 
     private final Node node;
     private final PeerReplicas others;
+    private final MachineCode code;
     private final List<String> own;
 
     /**
@@ -56,24 +50,44 @@ final class PeerMachines {
     private Set<String> missing = Set.of();
     private Optional<Alarm> alarm = Optional.empty();
 
-    PeerMachines(Node node, PeerReplicas others, StateMachine all) {
+    PeerMachines(Node node, PeerReplicas others, MachineCode code) {
         this.node = node;
         this.others = others;
-        HostedMachines machines = HostedMachines.of(all);
-        this.own = Stream.concat(
-                        machines.sections().containsKey(KEYS) ? Stream.of(Digests.MAIN) : Stream.empty(),
-                        machines.names().stream().filter(name -> !name.isEmpty() && !name.startsWith(BUILT_IN)))
-                .toList();
-        this.typed = machines.versioned().entrySet().stream()
-                .filter(one -> !one.getKey().equals(Digests.MAIN)
-                        && one.getValue().withSchemas().isPresent())
-                .map(Map.Entry::getKey)
+        this.code = code;
+        this.own = code.machines();
+        this.typed = code.schemas().stream()
+                .map(MachineCode.Schema::machine)
+                .filter(name -> !name.equals(Digests.MAIN))
+                .distinct()
                 .toList();
     }
 
-    /** Returns the names of the machines that are not Balsa's own, with {@link Digests#MAIN} for the main one. */
-    List<String> own() {
-        return own;
+    MachineCode code() {
+        return code;
+    }
+
+    /** Returns why a peer that is heard would misread the log, with the next step. */
+    Optional<String> objectionTo(NodeId peer) {
+        return others.of(peer)
+                .filter(any -> !node.peers().isQuiet(peer))
+                .flatMap(Hello.Replica::code)
+                .flatMap(other -> other.differenceFrom(code, node.id()))
+                .map(difference -> peer + " " + difference + "; " + SAME_CODE);
+    }
+
+    /**
+     * Whether a learner may get entries. A new one with other code gets none. So it answers no read with a wrong state,
+     * and a restart with the right code is all that it needs.
+     */
+    boolean mayGetLog(NodeId learner) {
+        if (node.peers().lastHello(learner).isEmpty()) {
+            return code.schemas().isEmpty();
+        }
+        return others.of(learner)
+                .filter(other -> other.appliedIndex() == 0)
+                .flatMap(Hello.Replica::code)
+                .flatMap(other -> other.differenceFrom(code, node.id()))
+                .isEmpty();
     }
 
     /** Compares with the last greetings. A member that has sent none counts as equal. */
@@ -160,8 +174,20 @@ final class PeerMachines {
                 "start all nodes with the same machines, as raft.state-machine and raft.machines name them");
     }
 
+    /** Other records are only a warning: their bytes may be the same, and the digests show it if they are not. */
     Optional<Alarm> alarm() {
-        return alarm;
+        if (alarm.isPresent() || code.schemas().isEmpty()) {
+            return alarm;
+        }
+        return others.otherMembers()
+                .flatMap(member -> others
+                        .of(member)
+                        .flatMap(Hello.Replica::code)
+                        .flatMap(other -> other.otherRecordsThan(code, node.id()))
+                        .map(difference ->
+                                new Alarm(Alarm.MACHINES_DIFFER, false, member + " " + difference, SAME_CODE))
+                        .stream())
+                .findFirst();
     }
 
     /** Returns whether a request has a command or query for a machine whose requests wait. */

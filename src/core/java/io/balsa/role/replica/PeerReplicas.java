@@ -1,5 +1,6 @@
 package io.balsa.role.replica;
 
+import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
 import io.balsa.role.state.Node;
@@ -10,7 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What the other servers have said last about their replicas, in their greetings. */
-final class PeerReplicas {
+@InternalApi
+public final class PeerReplicas {
     private final Node node;
 
     PeerReplicas(Node node) {
@@ -21,17 +23,17 @@ final class PeerReplicas {
      * Returns what a peer last said of its replica. Empty for an unknown peer, before its first greeting, and for a
      * version below format level 4.
      */
-    Optional<Hello.Replica> of(NodeId peer) {
+    public Optional<Hello.Replica> of(NodeId peer) {
         return node.peers().lastHello(peer).flatMap(Hello::replica);
     }
 
     /** The other members of the newest configuration. */
-    Stream<NodeId> otherMembers() {
+    public Stream<NodeId> otherMembers() {
         return node.configuration().members().keySet().stream().filter(member -> !member.equals(node.id()));
     }
 
     /** The other members that have said anything, in a map that the caller may change. */
-    SortedMap<NodeId, Hello.Replica> ofMembers() {
+    public SortedMap<NodeId, Hello.Replica> ofMembers() {
         SortedMap<NodeId, Hello.Replica> replicas = new TreeMap<>();
         for (NodeId member : node.configuration().members().keySet()) {
             if (!member.equals(node.id())) {

@@ -94,7 +94,7 @@ final class Poison {
         }
         if (!past.isEmpty()) {
             return Optional.of(past + " applied the command at index " + index + ", so it cannot be skipped; restart "
-                    + waiting + " with their code, or run client.sh refill for each");
+                    + waiting + " with their code, or run " + node.command("refill") + " for each");
         }
         return node.configuration().isQuorum(waiting)
                 ? Optional.empty()
@@ -116,8 +116,10 @@ final class Poison {
 
     private String nextStep() {
         return isOvertaken()
-                ? "other members got past it: restart this node with their code, or run client.sh refill " + node.id()
-                : "restart the nodes with fixed code; or look at the command with client.sh log show --entry " + index()
-                        + ", and run client.sh log skip " + index();
+                ? "other members got past it: restart this node with their code, or run "
+                        + node.command("refill " + node.id())
+                : "restart the nodes with fixed code; or look at the command with "
+                        + node.command("log show --entry " + index()) + ", and run "
+                        + node.command("log skip " + index());
     }
 }

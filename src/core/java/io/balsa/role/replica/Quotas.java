@@ -5,13 +5,16 @@ import io.balsa.machine.StateMachine;
 import io.balsa.machine.Stored;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
+import io.balsa.model.Advice;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.state.Node;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.DoubleSupplier;
@@ -23,6 +26,9 @@ import java.util.stream.Stream;
  * into the configuration. {@code machine.quota.Quota} enforces those, so all replicas refuse the same commands.
  */
 final class Quotas {
+    private static final Advice CLOSE_SESSIONS =
+            Advice.run("session list shows who holds what, and ", "session close ends a session");
+
     private final Node node;
     private final PeerReplicas others;
     private final AppliedIndex applied;
@@ -39,6 +45,19 @@ final class Quotas {
         this.ofNodeOnDisk = Stored.anyOnDisk(machine, store)
                 ? new DiskQuota(store.quotaBytes(), store.keyValuesOnDisk())
                 : DiskQuota.NONE;
+    }
+
+    /** Returns the alarms for the limits that are near or reached, in a list that the caller may change. */
+    List<Alarm> alarms() {
+        List<Alarm> alarms = new ArrayList<>(applied.usage().alarms());
+        alarms.replaceAll(alarm -> alarm.name().equals(Alarm.SESSIONS_FULL)
+                ? new Alarm(
+                        alarm.name(),
+                        true,
+                        alarm.problem(),
+                        CLOSE_SESSIONS.in(node.settings().group()))
+                : alarm);
+        return alarms;
     }
 
     /** How large this server lets the state on the heap grow. */

@@ -114,6 +114,6 @@ final class Refill {
             return "wait for the leader's snapshot, which replaces the state, and check this disk; if no other voter"
                     + " has a sound state, restore a backup";
         }
-        return isUnderWay() ? "wait for the leader's snapshot" : "run client.sh refill " + node.id();
+        return isUnderWay() ? "wait for the leader's snapshot" : "run " + node.command("refill " + node.id());
     }
 }

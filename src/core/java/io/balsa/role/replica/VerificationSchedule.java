@@ -11,12 +11,15 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Decides on a leader when all members digest their state: at intervals, after a refill, and for an operator. */
+/** Decides on a leader when all members digest their state: at intervals, after a refill, and on demand. */
 final class VerificationSchedule {
     /**
      * For each time this many bytes were hashed while commands had to wait, the next comparison comes one second later.
      */
     private static final long BLOCKING_BYTES_PER_SECOND = 100_000;
+
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+    private static final int MOST_DOUBLINGS = 6;
 
     private final Node node;
     private final DigestCheck digestCheck;
@@ -27,6 +30,11 @@ final class VerificationSchedule {
 
     private long verifiedAt;
     private boolean anyRefilled;
+    private boolean isRequired;
+    private int retries;
+
+    /** When this server was last seen at work on its digests. */
+    private long busyAt;
 
     /**
      * The first comparison comes after half an interval, because a new leader often follows a restart.
@@ -43,13 +51,37 @@ final class VerificationSchedule {
 
     /** A member is being refilled, so the next comparison does not wait for the interval. */
     void onRefill() {
+        if (isRequired && mayCompare()) {
+            compare(); // a learner does not wait for the refill, which may never end
+        }
         anyRefilled = true;
     }
 
     /** @param others the members that are heard */
     void tick(Map<NodeId, Hello.Replica> others) {
-        if (isComparisonDue(others) && mayCompare()) {
+        if (!mayCompare()) {
+            busyAt = node.clock().now();
+        } else if (isRequired || isComparisonDue(others)) {
             compare();
+        }
+    }
+
+    /**
+     * A learner needs a comparison after this index. It is repeated with growing pauses, because a member makes no
+     * digests for an entry that it gets within a snapshot, or had before a restart.
+     */
+    void requireAfter(long index, long appliedByLearner) {
+        Duration pause = FIRST_RETRY
+                .multipliedBy(1L << Math.min(retries, MOST_DOUBLINGS))
+                .plusNanos(busyAt - verifiedAt);
+        if (verifyIndex <= index) {
+            isRequired = true;
+            retries = 0;
+        } else if (!isRequired
+                && appliedByLearner >= verifyIndex
+                && !node.clock().isWithin(pause, busyAt)) {
+            isRequired = true;
+            retries++;
         }
     }
 
@@ -93,7 +125,9 @@ final class VerificationSchedule {
         if (appended) {
             verifyIndex = node.log().last().index();
             verifiedAt = node.clock().now();
+            busyAt = verifiedAt;
             anyRefilled = false;
+            isRequired = false;
         }
         return appended;
     }

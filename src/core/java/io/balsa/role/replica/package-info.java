@@ -2,9 +2,10 @@
  * The care of the replicas. Raft makes the logs equal. This package sees to it that the states are equal too, that they
  * fit on their servers, and that every member's code can apply the log.
  *
- * <p>The roles see it only through {@link io.balsa.role.state.Replica}, which {@link io.balsa.role.replica.LocalReplica}
- * implements. It changes no term, vote, entry or commit index. It can only withhold things: an answer, a candidacy, a
- * peer's admission, the entries for the applier. And it asks a leader for entries, through {@code Replica.Proposer}.
+ * <p>The roles see it only through {@link io.balsa.role.state.Replica}, which {@link
+ * io.balsa.role.replica.LocalReplica} implements. It changes no term, vote, entry or commit index. It can only withhold
+ * things: an answer, a candidacy, a peer's admission, the entries for the applier. And it asks a leader for entries,
+ * through {@code Replica.Proposer}.
  *
  * <p>Every subject follows one pattern. A member says what it knows in its greetings, where the others read it ({@code
  * PeerReplicas}). What all must do alike, the leader writes into the log ({@code LeaderUpkeep}), so that every replica
@@ -19,6 +20,8 @@
  * the state's disk is unwell   StoreHealth
  * the state grows              Quotas                                  Quotas#agreed
  * members run other code       FormatLevels, MachineVersions           LeaderUpkeep#proceed
+ * a learner is to vote         PeerMachines                            LearnerCheck, DigestRounds
+ * the cluster has shards       Placement                               Placement#next
  * the log was restored                                                 NextGeneration
  * </pre>
  *

@@ -3,6 +3,7 @@ package io.balsa.role.state;
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.measure.Measures;
+import io.balsa.model.Advice;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.NodeId;
@@ -113,6 +114,11 @@ public final class Node {
 
     public Settings settings() {
         return settings;
+    }
+
+    /** Returns the command line that runs a verb in this server's group, for advice to operators. */
+    public String command(String verb) {
+        return Advice.command(settings().group(), verb);
     }
 
     public NodeId id() {

@@ -131,6 +131,12 @@ public interface Replica {
         /** Returns why the peer must not become a member or a voter; empty if it may. */
         Optional<String> objectionToJoining(NodeId peer);
 
+        /** Returns why the peer must not get a vote until an operator has acted; empty if no reason is known. */
+        Optional<String> objectionToVote(NodeId peer);
+
+        /** Whether a learner that has caught up has shown the state of the voters. Asking begins that check. */
+        boolean isProven(NodeId learner);
+
         /** Returns why an operator must not make this change of members; empty if nothing here speaks against it. */
         Optional<String> objectionToChange(AdminRequest.Members change);
 
@@ -140,10 +146,37 @@ public interface Replica {
         AdminReply handle(AdminRequest request);
     }
 
-    /** The members that a group is to have, all of them voters.
+    /**
+     * The members that a group is to have, all of them voters.
+     *
      * @param addresses of those that are no members yet, as far as they are known
-     * @param isPrepared whether the learner with this greeting may get a vote as soon as it has the log */
-    record Destination(List<NodeId> voters, Map<NodeId, String> addresses, Predicate<Hello> isPrepared) {}
+     * @param zones of the servers, as far as they are known; an empty text stands for none
+     * @param isPrepared whether the learner with this greeting is ready for the move
+     */
+    record Destination(
+            List<NodeId> voters,
+            Map<NodeId, String> addresses,
+            Map<NodeId, String> zones,
+            Predicate<Hello> isPrepared) {
+        /**
+         * Returns the voters that must leave when a learner gets its vote, so that no two voters share a zone: the one
+         * in the learner's zone, or else all that may be there.
+         */
+        public List<NodeId> displacedBy(NodeId learner, List<NodeId> leaving) {
+            if (!zones.containsKey(learner)) {
+                return zones.values().stream().allMatch(String::isEmpty) ? List.of() : leaving;
+            } else if (zones.get(learner).isEmpty()) {
+                return List.of();
+            }
+            return leaving.stream()
+                    .filter(voter -> zones.get(learner).equals(zones.get(voter)))
+                    .findFirst()
+                    .map(List::of)
+                    .orElseGet(() -> leaving.stream()
+                            .filter(voter -> !zones.containsKey(voter))
+                            .toList());
+        }
+    }
 
     /** What the upkeep may ask of its leader. */
     interface Proposer {

@@ -15,16 +15,19 @@ import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.HardState;
 import io.balsa.storage.HardStateStore;
 import io.balsa.storage.SnapshotFile;
+import io.balsa.storage.SnapshotPart;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageIdentity;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.StoreFile;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Checks a data folder with the same code as a server start, but does not change it. Holds the folder's lock until it
@@ -160,6 +163,29 @@ public final class FolderCheck implements AutoCloseable {
     public Optional<Map.Entry<Long, Configuration>> configuration() {
         return Optional.ofNullable(storage.log().configurations().lastEntry()).or(() -> snapshot()
                 .map(found -> Map.entry(found.configuration().index(), found.members())));
+    }
+
+    /** Returns the configurations that a start applies: that of the snapshot, and all later ones. */
+    public Stream<Configuration> replayedConfigurations() {
+        long start = snapshot().map(found -> found.last().index()).orElse(0L);
+        return Stream.concat(
+                snapshot().map(Snapshot::members).stream(),
+                storage.log().configurations().tailMap(start, false).values().stream());
+    }
+
+    /** Passes the state machines' part of the snapshot to a reader, if there is a snapshot. */
+    public void readMachines(SnapshotPart.Reader reader) {
+        try {
+            if (snapshot().isPresent()) {
+                storage.snapshots()
+                        .restore(
+                                snapshot().get().last(),
+                                sessions -> sessions.transferTo(OutputStream.nullOutputStream()),
+                                reader);
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot read the snapshot", e);
+        }
     }
 
     /** Returns the newest intact snapshot, every byte of which was checked. */

@@ -176,7 +176,7 @@ public final class EffectState implements KeptEffects {
         if (pauses && !hasWarnedOfPause) {
             LOG.warn(
                     "The timers of {} wait, because the state is beyond its quota and its events are not confirmed:"
-                            + " start their reader, or remove one that has gone; client.sh readers lists them",
+                            + " start their reader, or remove one that has gone; client.sh diagnose names it",
                     handlers.machine());
         }
         hasWarnedOfPause = pauses;

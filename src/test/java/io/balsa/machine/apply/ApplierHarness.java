@@ -53,6 +53,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** An applier with probes as its neighbours, in manual time. */
 public final class ApplierHarness {
     public static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    private static final Settings.Snapshots RARE =
+            new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
     public static final int WINDOW = 1000;
     public static final Target TARGET = new Target("test", "main");
 
@@ -96,12 +99,12 @@ public final class ApplierHarness {
         this.bulk = kit.createTestProbe();
         this.writer = kit.createTestProbe();
         Settings.Subscriptions limits = new Settings.Subscriptions(2, WINDOW, TIMEOUT);
-        Settings.Snapshots rare =
-                new Settings.Snapshots(1000, 2, 4000, 1000, 0, 0, 2, 1000, 1, TIMEOUT, Long.MAX_VALUE);
-        SnapshotParts snapshots = new SnapshotParts(store, Optional.empty(), writer.getRef(), rare, files);
+
+        SnapshotParts snapshots = new SnapshotParts(store, Optional.empty(), writer.getRef(), RARE, files);
         Settings.Store onHeap = new Settings.Store(false, 1 << 20, 1 << 16, 0, 2, Duration.ZERO, Duration.ofMinutes(1));
         DiskParts disk = new DiskParts(new SimDisk(), Engine.Provider.onClassPath(), onHeap, 0, TIMEOUT);
         this.parts = new ApplierParts(
+                "main",
                 HostedMachine.of(hosted),
                 reader.getRef(),
                 raft.getRef(),

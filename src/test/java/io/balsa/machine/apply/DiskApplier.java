@@ -114,6 +114,7 @@ public final class DiskApplier implements AutoCloseable {
         last = newest.map(Snapshot::last).orElse(EntryId.NONE);
         Settings.Store store = new Settings.Store(keyValuesOnDisk, MEMORY, 2000, 0, 2, NEVER, NEVER);
         applier = KIT.spawn(Applier.create(new ApplierParts(
+                "main",
                 HostedMachine.of(CoordinationMachines.beside(machine)),
                 KIT.<LogRead.Read>createTestProbe().ref(),
                 raft.ref(),

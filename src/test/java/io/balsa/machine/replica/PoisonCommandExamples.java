@@ -6,6 +6,6 @@ public final class PoisonCommandExamples {
 
     /** Returns the failure of the machine {@code orders}. */
     public static PoisonCommandException at(long index, Throwable cause) {
-        return new PoisonCommandException(index, "orders", cause);
+        return new PoisonCommandException("main", index, "orders", cause);
     }
 }

@@ -88,9 +88,11 @@ final class LeaderChecks {
             lastSeen.put(now.id(), before);
         }
         Configuration configuration = observedServers.apply(now.id()).configuration();
+        // One heartbeat may forget a removed member and add it again, as a new one.
         before.matchIndexes()
                 .keySet()
-                .removeIf(known -> leadership.matchIndex(known).isEmpty());
+                .removeIf(known -> !configuration.isMember(known)
+                        || leadership.matchIndex(known).isEmpty());
         for (NodeId follower : configuration.members().keySet()) {
             OptionalLong match = leadership.matchIndex(follower);
             // With a data folder that the configuration does not name, a server does not count, and neither does its

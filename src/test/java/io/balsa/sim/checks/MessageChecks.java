@@ -11,7 +11,7 @@ import io.balsa.protocol.Rpc;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.role.observer.Observer.Inspection;
-import io.balsa.sim.fixture.ClusterServer;
+import io.balsa.sim.fixture.CheckedServer;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimNetwork.Transmission;
 import io.balsa.sim.runtime.Violation;
@@ -33,7 +33,7 @@ public final class MessageChecks implements SimNetwork.Tap {
     private static final int READ_BACKS_AFTER_TRUNCATION = 4;
     private static final int READ_BACK_EVERY = 199;
 
-    private final Function<NodeId, ClusterServer> servers;
+    private final Function<NodeId, CheckedServer> servers;
     private final SafetyChecks safety;
     private final Map<Campaign, EntryId> campaigns = new HashMap<>();
     private final ReadChecks readChecks;
@@ -47,7 +47,7 @@ public final class MessageChecks implements SimNetwork.Tap {
     private long transfers;
     private long chunks;
 
-    public MessageChecks(Function<NodeId, ClusterServer> servers, SafetyChecks safety) {
+    public MessageChecks(Function<NodeId, CheckedServer> servers, SafetyChecks safety) {
         this.servers = servers;
         this.safety = safety;
         this.readChecks = new ReadChecks(safety);
@@ -184,7 +184,7 @@ public final class MessageChecks implements SimNetwork.Tap {
      */
     private void checkTransferTarget(TimeoutNow transfer) {
         transfers++;
-        ClusterServer leader = servers.apply(transfer.from());
+        CheckedServer leader = servers.apply(transfer.from());
         Inspection now = leader.inspection().orElseThrow();
         long due = leader.hasBeenFull() ? now.commitIndex() : now.last().index();
         NodeId target = transfer.sender().to();

@@ -6,6 +6,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.role.observer.Observer.Inspection;
+import io.balsa.sim.fixture.CheckedServer;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.runtime.Violation;
@@ -72,6 +73,10 @@ public final class SafetyChecks implements ClusterServer.Watcher {
 
     @Override
     public void lostDisk(ClusterServer server) {
+        lostFolder(server);
+    }
+
+    public void lostFolder(CheckedServer server) {
         withLostDisks.computeIfAbsent(server.id(), first -> new ArrayList<>()).add(observedServers.get(server.id()));
         membershipChecks.recordLostFolder(server.id());
         observedServers.put(server.id(), newServer(server.id(), Configuration.NONE));
@@ -141,6 +146,19 @@ public final class SafetyChecks implements ClusterServer.Watcher {
         if (server.settings().membership().discovery().isPresent()) {
             observedServers.get(server.id()).discovers(server.settings().first());
         }
+        checkRecovered(server);
+    }
+
+    /** Does {@link #recovered} for a server whose node gives it the members to begin with. */
+    public void recoveredInNode(CheckedServer server) {
+        Inspection now = server.inspection().orElseThrow();
+        if (now.configurationIndex() == 0) {
+            observedServers.get(server.id()).discovers(now.configuration());
+        }
+        checkRecovered(server);
+    }
+
+    private void checkRecovered(CheckedServer server) {
         membershipChecks.recordStorageId(
                 server.id(), server.inspection().orElseThrow().storageId());
         reportViolationOf(() ->
@@ -223,7 +241,13 @@ public final class SafetyChecks implements ClusterServer.Watcher {
         }
     }
 
-    private void check(ClusterServer server, Inspection now) {
+    /** Checks a server that may have changed in the last event. */
+    public void check(CheckedServer server) {
+        basicChecks.check();
+        server.inspection().ifPresent(now -> check(server, now));
+    }
+
+    private void check(CheckedServer server, Inspection now) {
         ObservedServer observed = observedServers.get(server.id());
         boolean ledBefore = observed.isLeading();
         observed.compare(now);
@@ -254,7 +278,7 @@ public final class SafetyChecks implements ClusterServer.Watcher {
     /**
      * The snapshot that a server counts on, and for which it has compacted its log, would survive a power cut (§7).
      */
-    private void checkSnapshot(ClusterServer server, Inspection now) {
+    private void checkSnapshot(CheckedServer server, Inspection now) {
         ObservedServer observed = observedServers.get(server.id());
         long changes = observed.snapshots() + observed.compactions();
         if (!Long.valueOf(changes).equals(snapshotsSeen.put(server.id(), changes))) {

@@ -4,7 +4,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.TermRanges;
 import io.balsa.sim.disk.SimDisk;
-import io.balsa.sim.fixture.ClusterServer;
+import io.balsa.sim.fixture.CheckedServer;
 import io.balsa.sim.fixture.StoreFiles;
 import io.balsa.sim.runtime.Violation;
 import io.balsa.storage.SnapshotFile;
@@ -16,7 +16,7 @@ import java.util.Optional;
 final class SyncedLog {
     private SyncedLog() {}
 
-    static boolean holds(ClusterServer server, EntryId entry) {
+    static boolean holds(CheckedServer server, EntryId entry) {
         try (Storage storage = afterPowerCut(server)) {
             TermRanges terms = storage.log().terms();
             boolean included = entry.index() <= snapshotOf(storage).index()
@@ -26,18 +26,18 @@ final class SyncedLog {
     }
 
     /** The last entry that the newest snapshot includes. */
-    static EntryId snapshotOf(ClusterServer server) {
+    static EntryId snapshotOf(CheckedServer server) {
         try (Storage storage = afterPowerCut(server)) {
             return snapshotOf(storage);
         }
     }
 
     /** @throws Violation when the newest snapshot lacks a file of the store, or must have none */
-    private static Storage afterPowerCut(ClusterServer server) {
+    private static Storage afterPowerCut(CheckedServer server) {
         SimDisk left = server.disk().syncedCopy();
         Storage storage = Storage.open(left, server.storageOptions());
         Optional<StoreFile> lacking = storage.snapshot().flatMap(newest -> StoreFiles.unusable(left, newest));
-        if (lacking.isPresent() && !server.damage().mayHaveDamagedStore()) {
+        if (lacking.isPresent() && !server.mayHaveDamagedStore()) {
             throw new Violation("The files of a snapshot are durable", server.id() + " would lose " + lacking.get());
         }
         if (storage.snapshot().filter(SyncedLog::isTooNew).isPresent()) {

@@ -1,21 +1,15 @@
 package io.balsa.sim.shards;
 
-import io.balsa.machine.StateMachine;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
+import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.sim.runtime.Violation;
 import io.balsa.sim.server.BasicChecks;
 import io.balsa.sim.server.SimEnvironment;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,23 +17,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Sees what all replicas of all shards ever apply, and finds a shard with two histories, two leaders in a term,
- * or a voter whose folder its node has deleted.
+ * a voter whose folder its node has deleted, or a vote that has moved to the wrong node.
  */
 final class ShardHistories {
     /** The command that every machine fails on. */
     static final long POISON = -1;
 
     private final BasicChecks checks;
+    private final Function<NodeId, ShardedNode> nodes;
     private final Map<String, List<Long>> commands = new HashMap<>();
     private final Map<String, Long> leaders = new HashMap<>();
 
     private final Map<String, LogEntry> newestConfigurations = new HashMap<>();
     private final Set<Long> deleted = new HashSet<>();
 
-    ShardHistories(BasicChecks checks) {
+    ShardHistories(BasicChecks checks, Function<NodeId, ShardedNode> nodes) {
+        this.nodes = nodes;
         this.checks = checks;
     }
 
@@ -84,49 +81,32 @@ final class ShardHistories {
         if (!Collections.disjoint(newest.storageIds().values(), deleted)) {
             checks.report(new Violation("No node deletes the folder of a voter", group + " has " + newest));
         }
+        if (newest.isJoint()) {
+            newest.voters().stream()
+                    .filter(voter -> !newest.outgoing().contains(voter))
+                    .forEach(voter -> checkNewVoter(group, nodes.apply(voter), newest));
+        }
     }
 
-    StateMachine machine(String group) {
-        return new Replica(group);
+    private void checkNewVoter(String group, ShardedNode voter, Configuration joint) {
+        if (!voter.code().isSound()) {
+            checks.report(new Violation("No vote moves to other code", group + " has " + joint));
+        } else if (!voter.zone().isEmpty()
+                && joint.voters().stream()
+                                .filter(other -> nodes.apply(other).zone().equals(voter.zone()))
+                                .count()
+                        > 1) {
+            checks.report(new Violation("No vote moves into the zone of another", group + " has " + joint));
+        }
     }
 
-    /** Its commands are numbers, and its state is how many it has applied. */
-    private final class Replica implements StateMachine {
-        private final String group;
-        private int applied;
-
-        Replica(String group) {
-            this.group = group;
+    /** @param position how many commands the replica has applied before */
+    void onApplied(String group, int position, long number) {
+        if (position == of(group).size()) {
+            of(group).add(number);
         }
-
-        @Override
-        public byte[] apply(long index, byte[] command) {
-            long number = ByteBuffer.wrap(command).getLong();
-            if (number == POISON) {
-                throw new IllegalArgumentException("poison");
-            }
-            if (applied == of(group).size()) {
-                of(group).add(number);
-            }
-            if (of(group).get(applied++) != number) {
-                checks.report(new Violation("A shard has one history", group + " differs at index " + index));
-            }
-            return command;
-        }
-
-        @Override
-        public byte[] query(byte[] query) {
-            return query;
-        }
-
-        @Override
-        public void snapshot(OutputStream out) throws IOException {
-            new DataOutputStream(out).writeInt(applied);
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            applied = new DataInputStream(in).readInt();
+        if (of(group).get(position) != number) {
+            checks.report(new Violation("A shard has one history", group + " differs in command " + position));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.client.Survey;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Rpc;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ShardStatus;
@@ -92,6 +93,28 @@ public final class ShardOperator {
                         .mapToLong(node -> new ReplicaFiles(node.folder(group)).poisonIndex())
                         .max()
                         .orElseThrow()));
+    }
+
+    /** Asks a node to replace each of its suspended replicas, as {@code refill} does. Returns whether it has any. */
+    public boolean refillSuspended(ShardedNode node) {
+        List<String> suspended = node.storedShards().stream()
+                .filter(group ->
+                        new ReplicaFiles(node.folder(group)).suspension().isPresent())
+                .toList();
+        suspended.forEach(group -> node.receive(AdminRequest.of(
+                AdminQuestion.Plain.REFILL, new Target(SimEnvironment.CLUSTER, group), ++requests, inbox)));
+        cluster.load(STEP);
+        return !suspended.isEmpty();
+    }
+
+    /** Plans moves to a drained node, and gives it other code before any of them reaches it. */
+    public void moveToOtherCode(ShardedNode target, ShardCode code, ShardedNode... leaving) {
+        target.drop(
+                message -> message instanceof Rpc rpc && !rpc.sender().group().equals(SimEnvironment.GROUP));
+        plan(new AdminQuestion.MoveShards(names(List.of(leaving)), names(List.of(target)), false));
+        target.restartWith(code);
+        cluster.load(Duration.ofSeconds(2)); // what was sent to its earlier process has arrived by then
+        target.drop(any -> false);
     }
 
     public void drain(ShardedNode... nodes) {

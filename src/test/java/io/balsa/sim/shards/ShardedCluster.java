@@ -35,8 +35,10 @@ public final class ShardedCluster {
     private final SimEnvironment environment;
     private final ShardSet set;
     private final BasicChecks checks = new BasicChecks();
-    private final ShardHistories histories = new ShardHistories(checks);
+
     private final NavigableMap<NodeId, ShardedNode> nodes = new TreeMap<>();
+    private final ShardHistories histories = new ShardHistories(checks, nodes::get);
+    private final Map<String, GroupChecks> raftChecks = new TreeMap<>();
 
     /** The position of each is its command, and the number of its request. */
     private final List<Sent> sent = new ArrayList<>();
@@ -61,14 +63,34 @@ public final class ShardedCluster {
                 IntStream.rangeClosed(1, size).mapToObj(n -> NodeId.of("n" + n)).toList();
         for (NodeId id : ids) {
             Settings settings = SimSettings.usual(tuning).of(id, SimEnvironment.configuration(ids));
-            nodes.put(id, new ShardedNode(environment, settings, histories, nodes::get).declare("", set));
+            nodes.put(
+                    id, new ShardedNode(environment, settings, histories, nodes::get, this::checksOf).declare("", set));
         }
         environment
                 .system()
                 .<ClientReply>boot("client", process -> Behaviors.receiveMessage(this::onReply), ref -> client = ref);
         environment.runtime().drain();
         environment.runtime().silenceDeadProcesses();
-        environment.runtime().afterEvery(checks::check);
+        environment.runtime().afterEvery(() -> {
+            checks.check();
+            nodes.values()
+                    .forEach(node -> node.checkIfRunsOn(environment.runtime().lastProcess()));
+        });
+    }
+
+    private GroupChecks checksOf(String group) {
+        return raftChecks.computeIfAbsent(group, first -> new GroupChecks(group, nodes.values()));
+    }
+
+    /** Returns how many entries of a group Raft's checks have seen committed. */
+    public int checkedCommits(String group) {
+        return checksOf(group).safety().reference().committed().size();
+    }
+
+    /** Puts the nodes into so many zones, in turn. */
+    public ShardedCluster inZones(int count) {
+        IntStream.range(0, nodes.size()).forEach(i -> nodes().get(i).declare("z" + i % count, set));
+        return this;
     }
 
     public SimEnvironment environment() {

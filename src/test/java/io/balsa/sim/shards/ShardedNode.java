@@ -3,21 +3,21 @@ package io.balsa.sim.shards;
 import io.balsa.config.Settings;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
-import io.balsa.machine.StateMachine;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Rpc;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
-import io.balsa.role.RaftNode;
 import io.balsa.role.observer.Observer;
 import io.balsa.shard.GroupServers;
 import io.balsa.shard.LocalShards;
 import io.balsa.shard.NodeShards;
 import io.balsa.shard.ShardDisks;
 import io.balsa.shard.ShardHost;
+import io.balsa.shard.ShardMachine;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.disk.SimEngine;
 import io.balsa.sim.network.SimNetwork;
@@ -38,12 +38,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -55,10 +53,14 @@ public final class ShardedNode {
     private final Function<NodeId, ShardedNode> others;
     private final SortedMap<String, SimDisk> folders = new TreeMap<>();
     private final List<SimDisk> setAside = new ArrayList<>();
-    private NodeShards declared = NodeShards.NONE;
+    private final Function<String, GroupChecks> checks;
+    private final Map<String, GroupChecks.Server> servers = new TreeMap<>();
+    private List<ShardSet> sets = List.of();
+    private String zone = "";
+    private ShardCode code = ShardCode.USUAL;
     private Optional<SimProcess> process = Optional.empty();
     private Optional<ActorRef<RaftMessage>> host = Optional.empty();
-    private Optional<Observer.Inspection> main = Optional.empty();
+
     private Optional<Throwable> failure = Optional.empty();
     private Predicate<Object> dropped = message -> false;
     private LocalShards shards;
@@ -67,7 +69,9 @@ public final class ShardedNode {
             SimEnvironment environment,
             Settings settings,
             ShardHistories histories,
-            Function<NodeId, ShardedNode> others) {
+            Function<NodeId, ShardedNode> others,
+            Function<String, GroupChecks> checks) {
+        this.checks = checks;
         this.environment = environment;
         this.settings = settings;
         this.histories = histories;
@@ -79,11 +83,46 @@ public final class ShardedNode {
     }
 
     /** Sets what the next process declares. */
-    public ShardedNode declare(String zone, ShardSet... sets) {
-        Map<ShardSet, Function<String, StateMachine>> machines = new HashMap<>();
-        Stream.of(sets).forEach(set -> machines.put(set, histories::machine));
-        declared = new NodeShards(machines, Set.of(), zone);
+    public ShardedNode declare(String ownZone, ShardSet... declared) {
+        zone = ownZone;
+        sets = List.of(declared);
         return this;
+    }
+
+    /** Restarts the node with this code for its shards. */
+    public void restartWith(ShardCode other) {
+        kill();
+        code = other;
+        if (!other.isSound()) {
+            sets.stream()
+                    .flatMap(set -> set.groups().stream())
+                    .forEach(group ->
+                            checks.apply(group).safety().replicaChecks().expectDifferences());
+        }
+        boot();
+    }
+
+    public String zone() {
+        return zone;
+    }
+
+    ShardCode code() {
+        return code;
+    }
+
+    GroupChecks.Server server(String group) {
+        return servers.computeIfAbsent(group, first -> checks.apply(group).serverOn(id()));
+    }
+
+    /** Returns the internal state of its server of a group; empty while none runs. */
+    public Optional<Observer.Inspection> inspection(String group) {
+        return server(group).inspection();
+    }
+
+    void checkIfRunsOn(SimProcess last) {
+        if (process.orElse(null) == last) {
+            servers.values().forEach(GroupChecks.Server::check);
+        }
     }
 
     /** Gives the next process a wrong address of a peer in its settings. */
@@ -113,7 +152,7 @@ public final class ShardedNode {
         process.ifPresent(environment.system()::kill);
         process = Optional.empty();
         host = Optional.empty();
-        main = Optional.empty();
+        servers.values().forEach(GroupChecks.Server::stopped);
         folders.values().forEach(SimDisk::crashProcess);
     }
 
@@ -125,6 +164,7 @@ public final class ShardedNode {
     /** Kills the process, and deletes the folders of the groups that match. */
     public void lose(Predicate<String> groups) {
         kill();
+        folders.keySet().stream().filter(groups).map(this::server).forEach(GroupChecks.Server::lostFolder);
         folders.keySet().removeIf(groups);
     }
 
@@ -136,12 +176,14 @@ public final class ShardedNode {
         return () -> {
             lose(groups);
             folders.putAll(copy);
+            copy.keySet().stream().map(checks).forEach(GroupChecks::turnOff);
         };
     }
 
     /** Kills the process, and makes this node the only member of a shard, as {@code recover} does. */
     public void recover(String group) {
         kill();
+        checks.apply(group).turnOff();
         ForcedConfiguration.recover(folder(group), storageOptions(group), SimEnvironment.configuration(List.of(id())));
     }
 
@@ -184,7 +226,8 @@ public final class ShardedNode {
 
     /** Returns the layouts in the log of its main group. */
     public List<ShardLayout> layouts() {
-        return main.map(server -> server.configuration().decisions().sharding().layouts())
+        return inspection(settings.group())
+                .map(server -> server.configuration().decisions().sharding().layouts())
                 .orElse(List.of());
     }
 
@@ -194,7 +237,9 @@ public final class ShardedNode {
 
     private Behavior<RaftMessage> behavior(SimProcess own) {
         ShardDisks disks = new Disks(own);
-        shards = new LocalShards(settings, declared, environment.runtime()::nanos);
+        Map<ShardSet, ShardMachine> machines = new HashMap<>();
+        sets.forEach(set -> machines.put(set, code.of(set, histories)));
+        shards = new LocalShards(settings, new NodeShards(machines, zone), environment.runtime()::nanos);
         Environment node = new Environment(
                 settings,
                 disks.open(settings.group()),
@@ -203,24 +248,25 @@ public final class ShardedNode {
                 environment.random().split(),
                 NamedMachines.of(new KeyValueMachine()),
                 new NodeView(),
-                inspection -> main = Optional.of(inspection),
+                server(settings.group()),
                 Trace.NONE,
                 environment::wallMillis,
                 new SimEngine.Provider(SimSettings.TABLE_BYTES));
-        return declared.sets().isEmpty()
-                ? RaftNode.create(node)
-                : ShardHost.create(new GroupServers(node, shards, disks, group -> "raft"));
+        return new GroupServers(node, shards, disks, group -> "raft").behavior();
     }
 
     private void send(SimProcess sender, NodeId peer, RaftMessage message) {
         if (sender.isUp()) {
+            SimNetwork.Transmission sent = new SimNetwork.Transmission(new SimRoute(id(), peer), message, false);
+            Optional<GroupChecks> group = message instanceof Rpc rpc
+                    ? Optional.of(checks.apply(rpc.sender().group()))
+                    : Optional.empty();
             histories.onSent(message);
-            environment
-                    .network()
-                    .send(
-                            sender,
-                            new SimNetwork.Transmission(new SimRoute(id(), peer), message, false),
-                            others.apply(peer)::receive);
+            group.ifPresent(raft -> raft.onSend(sent));
+            environment.network().send(sender, sent, arrived -> {
+                group.ifPresent(raft -> raft.onArrival(sent));
+                others.apply(peer).receive(arrived);
+            });
         }
     }
 
@@ -239,6 +285,7 @@ public final class ShardedNode {
         @Override
         public void delete(String group) throws IOException {
             histories.onDeleted(group, StorageIdentity.read(open(group)).storageId());
+            server(group).lostFolder();
             folders.remove(group);
         }
 

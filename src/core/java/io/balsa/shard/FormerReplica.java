@@ -1,13 +1,13 @@
-package io.balsa.role.replica;
+package io.balsa.shard;
 
 import io.balsa.model.EntryId;
 import io.balsa.model.Lineage;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.peer.PeerLink;
-import io.balsa.role.state.HostedShards;
-import io.balsa.role.state.HostedShards.Fate;
 import io.balsa.role.state.Node;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,12 +16,24 @@ import java.util.OptionalLong;
  * Compares a folder that its shard has left with the log of the shard's leader. After a forced recovery, or
  * when other replicas were set back to old copies, the folder may have the only copy of some commands.
  */
-final class Succession {
+final class FormerReplica {
     private final Node node;
-    private final HostedShards.OfShard host;
+    private final LocalShard host;
     private Optional<NodeId> successor = Optional.empty();
 
-    Succession(Node node, HostedShards.OfShard host) {
+    /** What becomes of a folder that its shard has left. */
+    enum Fate {
+        /** The logs have not been compared yet, or they have parted and an operator must choose. */
+        STAY,
+        /** The shard has committed every entry of the folder. */
+        DELETE,
+        /**
+         * The folder may have entries that the shard lacks, and no server can tell whether they were acknowledged.
+         */
+        SET_ASIDE
+    }
+
+    FormerReplica(Node node, LocalShard host) {
         this.node = node;
         this.host = host;
     }
@@ -39,7 +51,7 @@ final class Succession {
     }
 
     /** A folder of another history stays, so that its alarm lasts. */
-    Fate fate() {
+    Fate fate(List<Alarm> alarms) {
         if (successor.isPresent() && node.history().isBlank()) {
             return Fate.DELETE;
         }
@@ -47,7 +59,10 @@ final class Succession {
                 .filter(node.peers()::knows)
                 .filter(leader -> node.otherHistories().differenceOf(leader).isEmpty())
                 .flatMap(leader -> node.peers().link(leader).lastOfSameHistory())
-                .map(this::judge)
+                .map(leader -> {
+                    Fate byLog = judge(leader);
+                    return byLog == Fate.DELETE && isInDoubt(leader, alarms) ? Fate.SET_ASIDE : byLog;
+                })
                 .orElse(Fate.STAY);
     }
 
@@ -69,5 +84,18 @@ final class Succession {
             return Fate.SET_ASIDE;
         }
         return applied >= last.index() ? Fate.DELETE : Fate.STAY;
+    }
+
+    /**
+     * The new voters have shown their states before they got their votes, unless the leader of that time was blocked or
+     * ran version 1.1. And their code may have differed in a command that came later.
+     */
+    private boolean isInDoubt(Hello leader, List<Alarm> alarms) {
+        List<String> own = alarms.stream().map(Alarm::name).toList();
+        boolean differs = host.isDisputed()
+                || own.contains(Alarm.REPLICAS_DIFFER)
+                || own.contains(Alarm.POISON_COMMAND)
+                || host.codeDifference(leader.sender().from()).isPresent();
+        return differs && !own.contains(Alarm.REPLICA_SUSPENDED);
     }
 }

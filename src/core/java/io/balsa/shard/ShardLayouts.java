@@ -1,25 +1,31 @@
-package io.balsa.role.replica;
+package io.balsa.shard;
 
 import io.balsa.machine.context.AppliedIndex;
+import io.balsa.machine.quota.Usage;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
-import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.role.state.HostedShards;
+import io.balsa.protocol.reply.Alarm;
+import io.balsa.role.replica.Answers;
+import io.balsa.role.replica.PeerReplicas;
+import io.balsa.role.replica.Placement;
 import io.balsa.role.state.Node;
 import io.balsa.storage.FolderRefusedException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,30 +34,51 @@ import java.util.stream.Stream;
  * with the shards that it leads. When all declare the same set, the leader places it. From then on the log
  * decides.
  */
-final class ShardLayouts {
+final class ShardLayouts implements Placement {
     private static final Hello.DeclaredShards NOTHING =
-            new Hello.DeclaredShards(List.of(), "", List.of(), 0, 0, List.of());
+            new Hello.DeclaredShards(List.of(), "", List.of(), 0, 0, List.of(), Optional.empty());
 
     private final Node node;
     private final PeerReplicas others;
     private final AppliedIndex applied;
-    private final Optional<HostedShards.OfMain> host;
+    private final Host host;
     private final Map<ShardSet, String> loggedObstacles = new HashMap<>();
     private final ShardMoves moves = new ShardMoves();
     private final Map<String, ShardReport> lastReports = new HashMap<>();
 
+    /** The last report of each shard whose sizes were those of its whole log. */
+    private final Map<String, ShardReport> sizes = new HashMap<>();
+
     /** Whether a round of greetings has passed since the last {@link #next}. Only greetings bring news. */
     private boolean isDue;
 
-    ShardLayouts(Node node, PeerReplicas others, AppliedIndex applied, Optional<HostedShards.OfMain> host) {
+    /** Why the last round has not placed some sets, if this server has led it. */
+    private final List<String> unplaced = new ArrayList<>();
+
+    private List<Alarm> alarms = List.of();
+
+    /**
+     * The process of this server.
+     *
+     * @param storedSets the sets that had a folder at the start
+     * @param listener gets each map
+     */
+    record Host(LocalShards shards, StoredShards folders, List<String> storedSets, Consumer<ShardMap> listener) {
+        boolean declaresShards() {
+            return !shards.declared().machines().isEmpty();
+        }
+    }
+
+    ShardLayouts(Node node, PeerReplicas others, AppliedIndex applied, Host host) {
         this.node = node;
         this.others = others;
         this.applied = applied;
         this.host = host;
     }
 
-    Optional<Hello.DeclaredShards> declared() {
-        return host.map(HostedShards.OfMain::declared);
+    @Override
+    public Optional<Hello.DeclaredShards> declared() {
+        return host.declaresShards() ? Optional.of(host.shards().greeting(host.storedSets())) : Optional.empty();
     }
 
     private Sharding newest() {
@@ -62,22 +89,36 @@ final class ShardLayouts {
      * Returns the sets that exist: those in the log, and those of which a member has folders although the log does
      * not know them.
      */
-    Optional<List<ShardSet>> sets() {
-        if (host.isEmpty() && newest().layouts().isEmpty()) {
+    @Override
+    public Optional<List<ShardSet>> sets() {
+        if (!host.declaresShards() && newest().layouts().isEmpty()) {
             return Optional.empty();
         }
-        Stream<ShardSet> forgotten = heard().values().stream().flatMap(member -> member.sets().stream()
-                .filter(set -> member.stored().contains(set.name())
-                        && newest().layout(set.name()).isEmpty()));
+        ShardMap map = map();
+        Stream<ShardSet> forgotten = map.heard().stream()
+                .map(map.declared()::get)
+                .flatMap(member -> member.sets().stream()
+                        .filter(set -> member.stored().contains(set.name())
+                                && newest().layout(set.name()).isEmpty()));
         return Optional.of(Stream.concat(newest().sets().stream(), forgotten)
                         .distinct()
                         .toList())
                 .filter(sets -> !sets.isEmpty());
     }
 
-    /** Returns the main group's part of the node's quotas. */
-    double share() {
-        return newest().layouts().isEmpty() ? 1 : Sharding.SHARE_OF_MAIN;
+    @Override
+    public double share() {
+        return newest().shareOfMain();
+    }
+
+    @Override
+    public int priority() {
+        return node.settings().membership().priority();
+    }
+
+    @Override
+    public List<Alarm> alarms() {
+        return alarms;
     }
 
     /**
@@ -85,57 +126,57 @@ final class ShardLayouts {
      *
      * @throws FolderRefusedException when this node declares a set differently, or lacks one that it must run
      */
-    void tick() {
-        isDue = host.isPresent() || !newest().layouts().isEmpty();
-        if (isDue) {
-            ShardMap map = map();
-            lastReports.putAll(map.leaders());
-            if (map.committed()) {
-                map.sharding().layouts().forEach(this::requireDeclared);
-            }
-            host.ifPresent(process -> process.show(map));
+    @Override
+    public void tick(List<Alarm> raised) {
+        isDue = host.declaresShards() || !newest().layouts().isEmpty();
+        if (!isDue) {
+            return;
         }
-    }
-
-    private void requireDeclared(ShardLayout layout) {
-        Optional<ShardSet> own = declared().orElse(NOTHING).sets().stream()
-                .filter(set -> set.name().equals(layout.set().name()))
-                .findFirst();
-        if (!own.map(layout.set()::equals).orElseGet(() -> layout.countOn(node.id()) == 0)) {
-            throw new FolderRefusedException("the cluster has the shards " + layout.set() + ", but " + node.id()
-                    + " declares " + own.map(ShardSet::toString).orElse("no such set")
-                    + ". Declare the set in raft.shards as the cluster has it; nothing is lost");
+        ShardMap map = map();
+        lastReports.putAll(map.leaders());
+        map.leaders().values().stream()
+                .filter(report -> report.replaying().isEmpty())
+                .forEach(report -> sizes.put(report.group(), report));
+        if (map.committed()) {
+            host.folders().requireDeclared(map.sharding(), map.declared().values());
         }
+        alarms = Stream.concat(
+                        new PlacementAlarms(map).all(unplaced).stream(), host.shards().keptFolders().alarm().stream())
+                .toList();
+        unplaced.clear();
+        host.shards().follow(map);
+        host.listener().accept(map);
     }
 
     private ShardMap map() {
+        Map<NodeId, Hello.DeclaredShards> declared = new TreeMap<>();
+        others.ofMembers()
+                .forEach((member, replica) ->
+                        declared.put(member, replica.shards().orElse(NOTHING)));
+        declared.put(node.id(), declared().orElse(NOTHING));
+        Set<NodeId> heard = new TreeSet<>(declared.keySet());
+        heard.removeIf(member -> !member.equals(node.id()) && node.peers().isQuiet(member));
         Map<String, ShardReport> leaders = new TreeMap<>();
-        heard().values().forEach(member -> member.led()
+        heard.forEach(member -> declared.get(member)
+                .led()
                 .forEach(report -> leaders.merge(
                         report.group(),
                         report,
                         ShardReport.choice(Optional.ofNullable(lastReports.get(report.group()))))));
         boolean committed =
                 newest().equals(node.committedConfiguration().decisions().sharding());
-        return new ShardMap(newest(), committed, node.configuration().members(), node.storageId(), leaders);
+        return new ShardMap(
+                newest(), committed, node.configuration().members(), node.storageId(), leaders, declared, heard);
     }
 
-    /** Returns what this server declares, and each member that it hears. */
-    private Map<NodeId, Hello.DeclaredShards> heard() {
-        Map<NodeId, Hello.DeclaredShards> heard = new TreeMap<>();
-        others.ofMembers()
-                .forEach((member, replica) -> heard.put(member, replica.shards().orElse(NOTHING)));
-        heard.keySet().removeIf(node.peers()::isQuiet);
-        heard.put(node.id(), declared().orElse(NOTHING));
-        return heard;
-    }
-
-    AdminReply list(AdminRequest request) {
+    @Override
+    public AdminReply list(AdminRequest request) {
         return map().list(request.request(), newest());
     }
 
     /** Returns what a leader should append now: a new set, or the next steps of the moves. */
-    Optional<Sharding> next() {
+    @Override
+    public Optional<Sharding> next() {
         if (!isDue) {
             return Optional.empty();
         }
@@ -144,13 +185,15 @@ final class ShardLayouts {
                 .filter(set -> newest().layout(set.name()).isEmpty())
                 .flatMap(set -> placing(set).stream())
                 .findFirst()
-                .or(() -> Optional.of(moves.advanced(map(), heard().keySet())).filter(next -> !next.equals(newest())));
+                .or(() -> Optional.of(moves.advanced(map())).filter(next -> !next.equals(newest())));
     }
 
     /** Returns the layouts with one more set, or logs why it cannot be placed. */
     private Optional<Sharding> placing(ShardSet set) {
         try {
-            Sharding next = new ShardPlanner(map(), heard(), lastReports).place(set, storageIds(), applied.usage());
+            Optional<Usage> usage =
+                    ShardReplica.isReplaying(node, applied) ? Optional.empty() : Optional.of(applied.usage());
+            Sharding next = new ShardPlanner(map(), sizes).place(set, storageIds(), usage);
             return node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH
                     ? Optional.of(next)
                     : notPlacing(set, "it waits for format level 5, which raft.format-level must allow on all nodes");
@@ -161,6 +204,7 @@ final class ShardLayouts {
 
     /** A reason that differs only in a number of bytes is not logged again. */
     private Optional<Sharding> notPlacing(ShardSet set, String reason) {
+        unplaced.add("the shards " + set.name() + " are not placed: " + reason);
         String kind = reason.replaceAll("\\d+ bytes", "");
         if (!kind.equals(loggedObstacles.put(set, kind))) {
             node.logger().warn("{} does not place the shards {}: {}", node.id(), set, reason);
@@ -176,15 +220,14 @@ final class ShardLayouts {
         return ids;
     }
 
-    /** Plans the moves that an operator asks for.
-     * @param append writes the plan into the log, and returns false if the leader takes no entry now */
-    AdminReply move(AdminRequest.MoveShards request, Predicate<Sharding> append) {
+    @Override
+    public AdminReply move(AdminRequest.MoveShards request, Predicate<Sharding> append) {
         if (newest().layouts().isEmpty()) {
             return Answers.refused(request, "the group " + node.settings().group() + " keeps no shards; see shards.md");
         }
         try {
             ShardMap map = map();
-            Sharding plan = new ShardPlanner(map, heard(), lastReports).move(request);
+            Sharding plan = new ShardPlanner(map, sizes).move(request);
             AdminReply.ShardList answer = map.list(request.request(), plan);
             if (request.dryRun() || !answer.changed()) {
                 return answer;
@@ -197,7 +240,8 @@ final class ShardLayouts {
     }
 
     /** Refuses to remove a member that has shards, by the layout or by the word of their leaders. */
-    Optional<String> objectionTo(AdminRequest.Members change) {
+    @Override
+    public Optional<String> objectionTo(AdminRequest.Members change) {
         return node.configuration().members().keySet().stream()
                 .filter(member -> change.remove().contains(member.name()) && hasShards(member))
                 .findFirst()

@@ -1,10 +1,9 @@
-package io.balsa.role.replica;
+package io.balsa.shard;
 
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.Sharding;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,8 +15,8 @@ import java.util.Set;
 /** Advances the moves in the layouts, by what the leaders of the shards report. */
 final class ShardMoves {
     /**
-     * After so many rounds of greetings, a target that is up but that the shard does not hear may receive other
-     * shards.
+     * After so many rounds of greetings, a target that is up but that the shard does not hear or refuses may
+     * receive other shards.
      */
     static final int PATIENCE = 30;
 
@@ -26,16 +25,14 @@ final class ShardMoves {
     /**
      * Returns the layouts after the next steps. A node receives one shard at a time. A shard without a leader sends
      * nothing, so it holds up no other. Call it once in each round of greetings.
-     *
-     * @param up the members that the main group hears
      */
-    Sharding advanced(ShardMap map, Set<NodeId> up) {
+    Sharding advanced(ShardMap map) {
         Map<String, ShardLayout.Shard> shards = map.sharding().shards();
         shards.replaceAll((group, shard) ->
                 map.leader(group).map(report -> following(shard, report)).orElse(shard));
         Set<NodeId> receiving = new HashSet<>();
-        shards.forEach(
-                (group, shard) -> map.leader(group).ifPresent(report -> receiving.addAll(awaited(shard, report, up))));
+        shards.forEach((group, shard) ->
+                map.leader(group).ifPresent(report -> receiving.addAll(awaited(shard, report, map.heard()))));
         shards.replaceAll((group, shard) -> map.leader(group).isPresent() ? begunIfFree(shard, receiving) : shard);
         List<NodeId> drained = map.sharding().drained().stream()
                 .filter(map.members()::containsKey)
@@ -59,7 +56,9 @@ final class ShardMoves {
                 .filter(target -> shard.moving() && !report.voters().contains(target))
                 .toList();
         List<NodeId> stuck = learners.stream()
-                .filter(target -> up.contains(target) && report.silent().contains(target))
+                .filter(target -> up.contains(target)
+                        && (report.silent().contains(target)
+                                || report.obstacle().isPresent()))
                 .toList();
         int rounds = stuck.isEmpty() ? 0 : roundsStuck.getOrDefault(report.group(), 0) + 1;
         roundsStuck.put(report.group(), rounds);

@@ -1,4 +1,4 @@
-package io.balsa.role.replica;
+package io.balsa.shard;
 
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.NodeId;
@@ -8,11 +8,11 @@ import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +22,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Plans where shards go: those of a new set, and those that an operator wants moved.
- * @param declared by each member that is heard
  * @param lastReports for the sizes of the shards, also of those that have no leader at this moment */
-record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Map<String, ShardReport> lastReports) {
+record ShardPlanner(ShardMap map, Map<String, ShardReport> lastReports) {
     /** Says why there is no plan, and what to do. */
     static final class Obstacle extends Exception {
         private final boolean mayPass;
@@ -52,11 +51,12 @@ record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Ma
      * Returns the layouts with one more set. If its shards exist, their leaders say where they are, and members may
      * be down.
      *
-     * @param ofMain what the state of the main group takes
+     * @param ofMain what the state of the main group takes; empty while that is unknown
      */
-    Sharding place(ShardSet set, SortedMap<NodeId, Long> founders, Usage ofMain) throws Obstacle {
+    Sharding place(ShardSet set, SortedMap<NodeId, Long> founders, Optional<Usage> ofMain) throws Obstacle {
         Sharding now = map.sharding();
-        if (declared.values().stream()
+        if (map.heard().stream()
+                .map(map.declared()::get)
                 .anyMatch(node ->
                         node.stored().contains(set.name()) && node.sets().contains(set))) {
             return now.placing(found(set));
@@ -64,15 +64,17 @@ record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Ma
         SortedMap<NodeId, String> zones = zones(set, List.of(), ", because all members must be up");
         zones.keySet().removeAll(now.drained());
         requireEnough(set, zones);
+        requireSameCode(set, zones.keySet(), zones.keySet());
         Sharding next =
                 now.placing(ShardLayout.founding(set, new ShardPlacement(zones, now.layouts()).place(set), founders));
         for (NodeId node : now.layouts().isEmpty() ? zones.keySet() : Set.<NodeId>of()) {
+            Usage usage = ofMain.orElseThrow(() -> new Obstacle("the leader has not applied its log yet", true));
             requireRoom(
                     "the main group",
                     node,
                     Sharding.SHARE_OF_MAIN,
-                    ofMain.usedBytes(),
-                    ofMain.onDisk().usedBytes());
+                    usage.usedBytes(),
+                    usage.onDisk().usedBytes());
         }
         requireRoom(next);
         return next;
@@ -106,21 +108,50 @@ record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Ma
             requireEnough(layout.set(), zones);
             List<List<NodeId>> nodes = new ShardPlacement(zones, layouts)
                     .rearrange(layout, request.drain().isEmpty());
-            layouts.add(layout.with(shard -> layout.shards().get(shard).sentTo(nodes.get(shard))));
+            ShardLayout planned =
+                    layout.with(shard -> layout.shards().get(shard).sentTo(nodes.get(shard)));
+            for (ShardLayout.Shard shard : planned.shards()) {
+                requireCodeOfAReplica(layout.set(), shard);
+            }
+            layouts.add(planned);
         }
         Sharding next = Sharding.ofMain(layouts, drained);
         requireRoom(next);
         return next;
     }
 
+    private void requireSameCode(ShardSet set, Collection<NodeId> nodes, Collection<NodeId> others) throws Obstacle {
+        Optional<String> difference = nodes.stream()
+                .flatMap(node -> others.stream().flatMap(other -> map.codeDifference(set, node, other).stream()))
+                .findFirst();
+        if (difference.isPresent()) {
+            throw new Obstacle(difference.get() + "; " + PlacementAlarms.SAME_CODE);
+        }
+    }
+
+    /** One equal replica is enough, so that a node with the wrong code can be drained. The leader checks again. */
+    private void requireCodeOfAReplica(ShardSet set, ShardLayout.Shard shard) throws Obstacle {
+        List<NodeId> replicas =
+                shard.settled().nodes().stream().filter(map.heard()::contains).toList();
+        for (NodeId target : shard.targets()) {
+            if (replicas.stream().allMatch(replica -> map.codeDifference(set, target, replica)
+                    .isPresent())) {
+                requireSameCode(set, List.of(target), replicas);
+            }
+        }
+    }
+
+    /** Also accepts the nodes that a recovery of the main group has dropped. Every plan moves their shards away. */
     private List<NodeId> members(List<String> names) throws Obstacle {
         for (String name : names) {
-            if (!NodeId.isOne(name) || !map.members().containsKey(NodeId.of(name))) {
+            if (!NodeId.isOne(name)
+                    || !(map.members().containsKey(NodeId.of(name))
+                            || map.sharding().hasShardsOn(NodeId.of(name)))) {
                 throw new Obstacle(
                         name + " is none of the members " + map.members().keySet());
             }
         }
-        return names.stream().map(NodeId::of).toList();
+        return names.stream().map(NodeId::of).filter(map.members()::containsKey).toList();
     }
 
     /** Returns the zones of all members but the drained ones. They must be up, and declare the set. */
@@ -129,8 +160,8 @@ record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Ma
         for (NodeId member : map.members().keySet().stream()
                 .filter(one -> !drained.contains(one))
                 .toList()) {
-            Hello.DeclaredShards own = declared.get(member);
-            if (own == null) {
+            Hello.DeclaredShards own = map.declared().get(member);
+            if (!map.heard().contains(member)) {
                 throw new Obstacle("the leader waits for " + member + ifSilent, true);
             } else if (!own.sets().contains(set)) {
                 throw new Obstacle(
@@ -159,28 +190,29 @@ record ShardPlanner(ShardMap map, Map<NodeId, Hello.DeclaredShards> declared, Ma
 
     private void requireRoom(Sharding next, ShardLayout before, int shard) throws Obstacle {
         ShardLayout after = next.layout(before.set().name()).orElseThrow();
-        Optional<ShardReport> report =
-                Optional.ofNullable(lastReports.get(before.set().group(shard)));
+        String group = before.set().group(shard);
         for (NodeId node : after.shards().get(shard).wanted().nodes()) {
             double share = next.shareOfShard(after, node);
             boolean isNew = !before.shards().get(shard).wanted().nodes().contains(node);
-            if (report.isPresent()
-                    && declared.containsKey(node)
-                    && (isNew || share < map.sharding().shareOfShard(before, node))) {
-                requireRoom(
-                        report.get().group(),
-                        node,
-                        share,
-                        report.get().usedBytes(),
-                        report.get().diskBytes());
+            if (map.heard().contains(node) && (isNew || share < map.sharding().shareOfShard(before, node))) {
+                ShardReport report = Optional.ofNullable(lastReports.get(group))
+                        .orElseThrow(() -> new Obstacle(
+                                "no leader of " + group + " has reported its size yet. Start its nodes, or recover it",
+                                true));
+                requireRoom(group, node, share, report.usedBytes(), report.diskBytes());
             }
         }
     }
 
     private void requireRoom(String group, NodeId node, double share, long onHeap, long onDisk) throws Obstacle {
-        requireWithin(group, node, onHeap, Sharding.quota(declared.get(node).quotaBytes(), share), "raft.quota");
         requireWithin(
-                group, node, onDisk, Sharding.quota(declared.get(node).diskQuotaBytes(), share), "raft.store.quota");
+                group, node, onHeap, Sharding.quota(map.declared().get(node).quotaBytes(), share), "raft.quota");
+        requireWithin(
+                group,
+                node,
+                onDisk,
+                Sharding.quota(map.declared().get(node).diskQuotaBytes(), share),
+                "raft.store.quota");
     }
 
     private static void requireWithin(String group, NodeId node, long used, long quota, String setting)

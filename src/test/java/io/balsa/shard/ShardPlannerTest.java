@@ -1,4 +1,4 @@
-package io.balsa.role.replica;
+package io.balsa.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,6 @@ import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
-import io.balsa.protocol.ShardMap;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ShardStatus;
@@ -47,7 +46,10 @@ final class ShardPlannerTest {
     }
 
     private void declare(NodeId node, long mebibytes, ShardSet... sets) {
-        declared.put(node, new Hello.DeclaredShards(List.of(sets), "", List.of(), mebibytes * MIB, 0, List.of()));
+        declared.put(
+                node,
+                new Hello.DeclaredShards(
+                        List.of(sets), "", List.of(), mebibytes * MIB, 0, List.of(), Optional.empty()));
     }
 
     private void report(String group, List<NodeId> silent) {
@@ -67,16 +69,24 @@ final class ShardPlannerTest {
                         0,
                         2 * MIB,
                         0,
-                        List.of()));
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private ShardMap map() {
         return new ShardMap(
-                sharding, true, NODES.stream().collect(Collectors.toMap(node -> node, NodeId::name)), 1, leaders);
+                sharding,
+                true,
+                NODES.stream().collect(Collectors.toMap(node -> node, NodeId::name)),
+                1,
+                leaders,
+                declared,
+                declared.keySet());
     }
 
     private ShardPlanner planner() {
-        return new ShardPlanner(map(), declared, leaders);
+        return new ShardPlanner(map(), leaders);
     }
 
     private Sharding move(List<String> drain, String... include) throws ShardPlanner.Obstacle {
@@ -102,7 +112,7 @@ final class ShardPlannerTest {
         ShardSet orders = new ShardSet("orders", 1, 3);
         NODES.forEach(node -> declare(node, 16, SET, orders));
 
-        assertThatThrownBy(() -> planner().place(orders, new TreeMap<>(), Usage.NONE))
+        assertThatThrownBy(() -> planner().place(orders, new TreeMap<>(), Optional.of(Usage.NONE)))
                 .hasMessageStartingWith("accounts-0 has " + 2 * MIB);
     }
 
@@ -128,13 +138,11 @@ final class ShardPlannerTest {
     void aNodeReceivesOneShardAtATimeUnlessThatIsStuck() throws Exception {
         ShardMoves moves = new ShardMoves();
         sharding = move(List.of("n1"));
-        IntStream.range(0, 2 * ShardMoves.PATIENCE)
-                .forEach(round -> sharding = moves.advanced(map(), declared.keySet()));
+        IntStream.range(0, 2 * ShardMoves.PATIENCE).forEach(round -> sharding = moves.advanced(map()));
         assertThat(moving()).containsExactly("accounts-0");
 
         report("accounts-0", List.of(NEW));
-        IntStream.range(0, 2 * ShardMoves.PATIENCE)
-                .forEach(round -> sharding = moves.advanced(map(), declared.keySet()));
+        IntStream.range(0, 2 * ShardMoves.PATIENCE).forEach(round -> sharding = moves.advanced(map()));
 
         assertThat(moving()).containsExactly("accounts-0", "accounts-1");
     }
@@ -142,7 +150,7 @@ final class ShardPlannerTest {
     @Test
     void theTargetOfAMoveThatWasTakenBackStillCountsAsAReplica() throws Exception {
         sharding = move(List.of("n1"));
-        sharding = new ShardMoves().advanced(map(), declared.keySet());
+        sharding = new ShardMoves().advanced(map());
 
         sharding = move(List.of("n4"), "n1");
 
@@ -150,5 +158,34 @@ final class ShardPlannerTest {
                 .filteredOn(shard -> shard.concerns("n4"))
                 .extracting(ShardStatus::group)
                 .containsExactly("accounts-0");
+    }
+
+    @Test
+    void aMoveWaitsForTheSizeOfItsShard() {
+        leaders.remove("accounts-2");
+
+        assertThatThrownBy(() -> move(List.of("n1")))
+                .hasMessageStartingWith("no leader of accounts-2 has reported its size");
+    }
+
+    @Test
+    void theFirstSetWaitsForTheSizeOfMain() {
+        sharding = Sharding.NONE;
+
+        assertThatThrownBy(() -> planner().place(SET, new TreeMap<>(), Optional.empty()))
+                .hasMessageContaining("has not applied its log");
+    }
+
+    @Test
+    void aNodeThatARecoveryHasDroppedCanBeDrained() throws Exception {
+        List<NodeId> before = List.of(NODES.get(0), NODES.get(1), NodeId.of("lost"));
+        sharding = Sharding.NONE.placing(ShardLayout.founding(SET, Collections.nCopies(4, before), new TreeMap<>()));
+
+        Sharding plan = move(List.of("lost"));
+
+        assertThat(plan.layouts().get(0).replicas())
+                .allSatisfy(nodes -> assertThat(nodes).hasSize(3).isSubsetOf(NODES));
+        assertThat(plan.drained()).isEmpty();
+        assertThatThrownBy(() -> move(List.of("typo"))).hasMessageContaining("typo is none of the members");
     }
 }

@@ -1,0 +1,143 @@
+package io.balsa.sim.shards;
+
+import io.balsa.machine.Digestible;
+import io.balsa.machine.Encoding;
+import io.balsa.machine.SchemaMachine;
+import io.balsa.machine.StateMachine;
+import io.balsa.machine.version.MachineCodes;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.Hello;
+import io.balsa.shard.ShardMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** The code that a simulated node has for its shards. */
+public enum ShardCode {
+    USUAL,
+    /** It also supports version 2. */
+    NEWER,
+    /** Its version 2 has other records than that of {@link #NEWER}. */
+    OTHER_NEWER,
+    /** Its records have changed without a new version. No digest shows that yet. */
+    OTHER_RECORDS,
+    /** Only the name of its class shows that it is another state machine. */
+    OTHER_CLASS,
+    /** It has the usual records, and builds another state from commands and snapshots. */
+    OTHER_STATE;
+
+    boolean isSound() {
+        return this != OTHER_RECORDS && this != OTHER_STATE && this != OTHER_CLASS;
+    }
+
+    ShardMachine of(ShardSet set, ShardHistories histories) {
+        Hello.SetMachine described = new Hello.SetMachine(
+                set.name(),
+                this == OTHER_CLASS ? "Other" : "Counter",
+                true,
+                MachineCodes.of(new Counter("", histories)));
+        return new ShardMachine() {
+            @Override
+            public StateMachine create(String group) {
+                return new Counter(group, histories);
+            }
+
+            @Override
+            public Hello.SetMachine described() {
+                return described;
+            }
+
+            @Override
+            public boolean isKeyValues() {
+                return false;
+            }
+        };
+    }
+
+    /** Its commands are numbers, and its state is how many it has applied. */
+    private final class Counter implements SchemaMachine, Digestible {
+        private final String group;
+        private final ShardHistories histories;
+        private int applied;
+
+        Counter(String group, ShardHistories histories) {
+            this.group = group;
+            this.histories = histories;
+        }
+
+        @Override
+        public byte[] apply(long index, byte[] command) {
+            long number = ByteBuffer.wrap(command).getLong();
+            if (number == ShardHistories.POISON) {
+                throw new IllegalArgumentException("poison");
+            }
+            histories.onApplied(group, applied++, number);
+            return command;
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return query;
+        }
+
+        @Override
+        public Supplier<byte[]> digest() {
+            int state = ShardCode.this == OTHER_STATE ? -applied : applied;
+            return () -> ByteBuffer.allocate(Integer.BYTES).putInt(state).array();
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeInt(applied);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            applied = new DataInputStream(in).readInt();
+        }
+
+        @Override
+        public void restore(int version, InputStream in) throws IOException {
+            restore(in);
+        }
+
+        @Override
+        public int oldestVersion() {
+            return 1;
+        }
+
+        @Override
+        public int newestVersion() {
+            return ShardCode.this == NEWER || ShardCode.this == OTHER_NEWER ? 2 : 1;
+        }
+
+        @Override
+        public void upgrade(int version) {}
+
+        @Override
+        public SortedSet<String> schemas(int version) {
+            boolean differs = ShardCode.this == (version == 1 ? OTHER_RECORDS : OTHER_NEWER);
+            return new TreeSet<>(Set.of(differs ? "Add(long cents)" : "Add(long amount)"));
+        }
+
+        @Override
+        public Encoding encodingOfVersion(int version) {
+            return new Encoding(new TreeSet<>(), List.of(), command -> "Add", command -> Optional.of(true));
+        }
+
+        @Override
+        public OptionalInt versionThatRefused(byte[] reply) {
+            return OptionalInt.empty();
+        }
+    }
+}
