@@ -1,5 +1,6 @@
 # Alerts for Prometheus: name this file under rule_files. What each one means, and what to do, is in
 # src/site/markdown/metrics.md and monitoring.md; client.sh diagnose says which node it is.
+# If your targets have a label group or cluster, Prometheus renames that of Balsa to exported_group or exported_cluster.
 groups:
   - name: balsa
     rules:
@@ -31,32 +32,46 @@ groups:
           summary: "No node of cluster {{ or $labels.cluster $labels.job \"balsa\" }} answers"
           description: "Nothing is read or written. Start the nodes; see their logs for why they ended."
       - alert: BalsaNoLeader
-        expr: sum by (job, namespace, app, cluster, group) (raft_leader) == 0
+        expr: sum by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_leader) == 0
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "No node leads group {{ $labels.group }} of cluster {{ $labels.cluster }}"
+          summary: "No node leads group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }}"
           description: "Nothing is committed until a majority of the nodes runs. Run: client.sh diagnose."
       - alert: BalsaShardWithoutLeader
-        expr: min by (job, namespace, app, cluster, group) (raft_shards_leaderless) > 0
+        expr: min by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_shards_leaderless) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} shards of cluster {{ $labels.cluster }} have no leader"
           description: "Their keys cannot be used. Run: client.sh shard list."
       - alert: BalsaShardLacksReplicas
-        expr: min by (job, namespace, app, cluster, group) (raft_shards_underplaced) > 0
+        expr: min by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_shards_underplaced) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} shards of cluster {{ $labels.cluster }} were restored on too few nodes"
+          summary: "{{ $value }} shards of cluster {{ $labels.cluster }} have too few replicas"
           description: "The loss of one disk may lose their data. Add members, and run: client.sh shard balance."
+      - alert: BalsaShardPlacement
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="shard-placement"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shards of cluster {{ $labels.cluster }} are not where they should be"
+          description: "A set is not placed, a move waits, or two voters share a zone. Run: client.sh diagnose."
+      - alert: BalsaFolderKept
+        expr: raft_alarm{alarm="folder-kept"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps the folder of a shard that has moved away"
+          description: "It takes disk space until you delete it. Run: client.sh diagnose."
       - alert: BalsaLeaderUnknown
         expr: raft_leader_known == 0
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} hears no leader"
+          summary: "{{ $labels.instance }} hears no leader (group {{ or $labels.exported_group $labels.group }})"
           description: "It is cut off from the others, or they have none. Run: client.sh diagnose."
       # The second part finds pods by the label that the Helm chart gives them. The third finds a member whose pod is no
       # target, by the leader's report.
@@ -67,7 +82,7 @@ groups:
           up{app_kubernetes_io_name="balsa"} == 0
           or
           max by (job, namespace, app, cluster, pod) (
-            label_replace(raft_peer_quiet{pod!=""} == 1 and on (job, instance) raft_leader == 1, "pod", "$1", "peer", "(.+)")
+            label_replace(raft_peer_quiet{pod!=""} == 1 and on (job, instance, group, exported_group) raft_leader == 1, "pod", "$1", "peer", "(.+)")
           ) unless on (namespace, pod) up
         for: 30s
         labels: {severity: warning}
@@ -84,7 +99,7 @@ groups:
         expr: raft_alarm{alarm="folder-lost"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "Files of the data folder of {{ $labels.instance }} have vanished"
+          summary: "Files of the data folder of {{ $labels.instance }} have vanished (group {{ or $labels.exported_group $labels.group }})"
           description: "It takes no entries. Before you stop any node, run: client.sh backup save FILE."
       - alert: BalsaAddressDiffers
         expr: raft_alarm{alarm="address-differs"} == 1
@@ -94,11 +109,11 @@ groups:
           summary: "{{ $labels.instance }} knows two addresses of one member"
           description: "Complete the move, or correct raft.peers. Run: client.sh diagnose."
       - alert: BalsaMachinesDiffer
-        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="machines-differ"}) == 1
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="machines-differ"}) == 1
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "The nodes of {{ $labels.cluster }} have different state machines"
+          summary: "The nodes of {{ $labels.cluster }} have different state machines (group {{ or $labels.exported_group $labels.group }})"
           description: "Start all with the same ones. Run: client.sh diagnose."
       - alert: BalsaStoreFull
         expr: raft_alarm{alarm="store-full"} == 1
@@ -111,63 +126,63 @@ groups:
         expr: raft_store_damages > 0 unless raft_store_damages == raft_store_damages offset 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has found a damaged file in its state on disk"
+          summary: "{{ $labels.instance }} has found a damaged file in its state on disk (group {{ or $labels.exported_group $labels.group }})"
           description: "It replaces the file by itself. Check its disk."
       - alert: BalsaQuotaNearlyFull
-        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="quota-warning"}) == 1
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="quota-warning"}) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached 80 % of its quota"
+          summary: "The state of group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }} has reached 80 % of its quota"
           description: "Delete what is not needed, or raise the quota, before writes are refused."
       - alert: BalsaSnapshotRefused
-        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="snapshot-refused"}) == 1
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="snapshot-refused"}) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'A state of {{ $labels.cluster }} would not come back from a snapshot'
+          summary: 'A state of {{ $labels.cluster }} would not come back from a snapshot (group {{ or $labels.exported_group $labels.group }})'
           description: 'The log grows. Run bin/client.sh diagnose.'
       - alert: BalsaQuotaExceeded
-        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="quota-exceeded"}) == 1
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="quota-exceeded"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: "The state of group {{ $labels.group }} of cluster {{ $labels.cluster }} has reached its quota"
+          summary: "The state of group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }} has reached its quota"
           description: "Writes that add data are refused; reads and deletes work. Run: client.sh diagnose."
       - alert: BalsaSessionsFull
-        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="sessions-full"}) == 1
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="sessions-full"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: "Too many sessions hold something in group {{ $labels.group }} of cluster {{ $labels.cluster }}"
+          summary: "Too many sessions hold something in group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }}"
           description: "No other session can take a lock. Run: client.sh diagnose."
       - alert: BalsaOtherHistory
         expr: raft_alarm{alarm="other-history"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses a node whose log belongs to another history"
+          summary: "{{ $labels.instance }} refuses a node whose log belongs to another history (group {{ or $labels.exported_group $labels.group }})"
           description: "Two clusters may be serving. Delete no data folder. Run: client.sh diagnose."
       - alert: BalsaEmptyFolder
         expr: raft_alarm{alarm="empty-folder"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has started without its data"
+          summary: "{{ $labels.instance }} has started without its data (group {{ or $labels.exported_group $labels.group }})"
           description: "Check that its volume is mounted. Run: client.sh diagnose."
       - alert: BalsaReplicasDiffer
-        expr: max by (job, namespace, app, cluster, group) (raft_alarm{alarm="replicas-differ"}) == 1
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="replicas-differ"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: "The replicas of group {{ $labels.group }} of cluster {{ $labels.cluster }} differ"
+          summary: "The replicas of group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }} differ"
           description: "Nodes may give different answers. Run: client.sh verify."
       - alert: BalsaReplicaSuspended
         expr: raft_alarm{alarm="replica-suspended"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} is suspended: its state differs from that of the majority, or is damaged"
+          summary: "{{ $labels.instance }} is suspended: its state differs from that of the majority, or is damaged (group {{ or $labels.exported_group $labels.group }})"
           description: "It answers no reads and does not lead. Run: client.sh diagnose."
       - alert: BalsaPoisonCommand
         expr: raft_alarm{alarm="poison-command"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "The state machine of {{ $labels.instance }} fails on a committed command"
+          summary: "The state machine of {{ $labels.instance }} fails on a committed command (group {{ or $labels.exported_group $labels.group }})"
           description: "It applies nothing until the code is fixed or the command is skipped. Run: client.sh diagnose."
       - alert: BalsaCertificateExpiring
         expr: raft_alarm{alarm="certificate-expiring"} == 1
@@ -203,32 +218,32 @@ groups:
           description: "Administrative requests were not recorded. Repair what reads or stores its log."
       - alert: BalsaSlowDisk
         expr: >-
-          sum by (job, namespace, instance, cluster, group) (rate(raft_sync_seconds_sum[5m]))
-          / sum by (job, namespace, instance, cluster, group) (rate(raft_sync_seconds_count[5m])) > 0.1
+          sum by (job, namespace, instance, cluster, group, exported_cluster, exported_group) (rate(raft_sync_seconds_sum[5m]))
+          / sum by (job, namespace, instance, cluster, group, exported_cluster, exported_group) (rate(raft_sync_seconds_count[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
+          summary: "Syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }} (group {{ or $labels.exported_group $labels.group }})"
           description: "Check what else uses that disk. If a majority has slow disks, every command is slow."
       - alert: BalsaManyElections
-        expr: sum by (job, namespace, instance, cluster, group) (increase(raft_elections_total{outcome="started"}[10m])) > 3
+        expr: sum by (job, namespace, instance, cluster, group, exported_cluster, exported_group) (increase(raft_elections_total{outcome="started"}[10m])) > 3
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} starts one election after another"
+          summary: "{{ $labels.instance }} starts one election after another (group {{ or $labels.exported_group $labels.group }})"
           description: "Nodes do not hear each other, or raft.election-timeout is too short for this network."
       - alert: BalsaFollowerLags
         expr: raft_peer_lag_entries > 100000
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.peer }} is {{ $value }} entries behind"
-          description: "Its disk or its network is too slow, or it is down. Watch: client.sh replication."
+          summary: "{{ $labels.peer }} is {{ $value }} entries behind (group {{ or $labels.exported_group $labels.group }})"
+          description: "Its disk or its network is too slow, or it is down. Watch: client.sh --group {{ or $labels.exported_group $labels.group }} replication."
       - alert: BalsaApplyLags
         expr: raft_apply_lag_entries > 10000
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The state machine of {{ $labels.instance }} is {{ $value }} entries behind"
+          summary: "The state machine of {{ $labels.instance }} is {{ $value }} entries behind (group {{ or $labels.exported_group $labels.group }})"
           description: "It applies more slowly than the cluster commits; reads there are late or refused."
       # More than the size of the tables, but at least 1 GiB and at most 32 GiB.
       - alert: BalsaCompactionLags
@@ -236,14 +251,14 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "The engine of {{ $labels.instance }} is far behind with rewriting its files"
+          summary: "The engine of {{ $labels.instance }} is far behind with rewriting its files (group {{ or $labels.exported_group $labels.group }})"
           description: "Writes will slow down. Write less, or give it a faster disk or more raft.store.memory."
       - alert: BalsaHeartbeatsLate
         expr: rate(raft_heartbeats_late_total[5m]) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} nearly lost its leader several times"
+          summary: "{{ $labels.instance }} nearly lost its leader several times (group {{ or $labels.exported_group $labels.group }})"
           description: "The leader or the network stalls: a busy machine, long pauses of the JVM, a lossy link."
       - alert: BalsaShortOfCpu
         expr: rate(raft_processor_checks_late_total[2m]) / rate(raft_processor_checks_total[2m]) >= 0.2

@@ -120,7 +120,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a2, alarm: replica-suspended}
             exp_annotations:
-              summary: 'a2 is suspended: its state differs from that of the majority, or is damaged'
+              summary: 'a2 is suspended: its state differs from that of the majority, or is damaged (group main)'
               description: 'It answers no reads and does not lead. Run: client.sh diagnose.'
       - {eval_time: 58m, alertname: BalsaReplicaSuspended, exp_alerts: []}
       - eval_time: 58m
@@ -128,7 +128,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a2, alarm: poison-command}
             exp_annotations:
-              summary: 'The state machine of a2 fails on a committed command'
+              summary: 'The state machine of a2 fails on a committed command (group main)'
               description: 'It applies nothing until the code is fixed or the command is skipped. Run: client.sh diagnose.'
       - {eval_time: 68m, alertname: BalsaPoisonCommand, exp_alerts: []}
 
@@ -143,14 +143,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a1, alarm: other-history}
             exp_annotations:
-              summary: 'a1 refuses a node whose log belongs to another history'
+              summary: 'a1 refuses a node whose log belongs to another history (group main)'
               description: 'Two clusters may be serving. Delete no data folder. Run: client.sh diagnose.'
       - eval_time: 6m
         alertname: BalsaEmptyFolder
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a2, alarm: empty-folder}
             exp_annotations:
-              summary: 'a2 has started without its data'
+              summary: 'a2 has started without its data (group main)'
               description: 'Check that its volume is mounted. Run: client.sh diagnose.'
       - {eval_time: 12m, alertname: BalsaOtherHistory, exp_alerts: []}
       - {eval_time: 12m, alertname: BalsaEmptyFolder, exp_alerts: []}
@@ -166,7 +166,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a1, alarm: folder-lost}
             exp_annotations:
-              summary: 'Files of the data folder of a1 have vanished'
+              summary: 'Files of the data folder of a1 have vanished (group main)'
               description: 'It takes no entries. Before you stop any node, run: client.sh backup save FILE.'
 
   - name: a machine is added on some nodes only
@@ -180,7 +180,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main}
             exp_annotations:
-              summary: 'The nodes of a have different state machines'
+              summary: 'The nodes of a have different state machines (group main)'
               description: 'Start all with the same ones. Run: client.sh diagnose.'
 
   - name: a move to other addresses is not completed
@@ -222,7 +222,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a1}
             exp_annotations:
-              summary: 'a1 has found a damaged file in its state on disk'
+              summary: 'a1 has found a damaged file in its state on disk (group main)'
               description: 'It replaces the file by itself. Check its disk.'
       - {eval_time: 80m, alertname: BalsaStoreDamaged, exp_alerts: []}
       - eval_time: 110m
@@ -230,7 +230,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a2}
             exp_annotations:
-              summary: 'a2 has found a damaged file in its state on disk'
+              summary: 'a2 has found a damaged file in its state on disk (group main)'
               description: 'It replaces the file by itself. Check its disk.'
       - {eval_time: 10m, alertname: BalsaCompactionLags, exp_alerts: []}
       - eval_time: 18m
@@ -238,7 +238,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a1}
             exp_annotations:
-              summary: 'The engine of a1 is far behind with rewriting its files'
+              summary: 'The engine of a1 is far behind with rewriting its files (group main)'
               description: 'Writes will slow down. Write less, or give it a faster disk or more raft.store.memory.'
       - {eval_time: 38m, alertname: BalsaCompactionLags, exp_alerts: []}
 
@@ -423,5 +423,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, cluster: a, group: main}
             exp_annotations:
-              summary: 4 shards of cluster a were restored on too few nodes
+              summary: 4 shards of cluster a have too few replicas
               description: 'The loss of one disk may lose their data. Add members, and run: client.sh shard balance.'
+
+  - name: a shard with a leader does not hide main, although the targets have a label group
+    interval: 1m
+    input_series:
+      - {series: 'raft_leader{job="balsa",instance="a1",cluster="a",group="production",exported_group="main"}', values: '0x10'}
+      - {series: 'raft_leader{job="balsa",instance="a1",cluster="a",group="production",exported_group="s-0"}', values: '1x10'}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: BalsaNoLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, cluster: a, group: production, exported_group: main}
+            exp_annotations:
+              summary: No node leads group main of cluster a
+              description: 'Nothing is committed until a majority of the nodes runs. Run: client.sh diagnose.'

@@ -58,6 +58,13 @@ final class MonitoringTest {
     }
 
     @Test
+    void noAlertMixesGroupsWhenPrometheusHasRenamedTheirLabel() throws IOException {
+        assertThat(found(Pattern.compile("(?:by|on) \\(([^)]*\\bgroup\\b[^)]*)\\)"), "alerts.yml"))
+                .isNotEmpty()
+                .allMatch(labels -> labels.contains("exported_group"));
+    }
+
+    @Test
     void everyAlarmHasAnAlert() throws IOException {
         assertThat(found(Pattern.compile("alarm=\"([a-z-]+)\""), "alerts.yml")).hasSameElementsAs(Alarm.NAMES);
     }
