@@ -7,7 +7,6 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.threads.OwnThreads;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -164,6 +163,7 @@ public final class ConnectionRuntime {
     public Connection ofShard(Target shard, ShardSet set) {
         RequestQueue queue =
                 new RequestQueue(ShardConnections.dividedBy(requestQueue.settings(), set.count()), System::nanoTime);
+        queue.setTarget(shard);
         ConnectionRuntime child =
                 borrowing(transport.forShard(shard, queue), queue).runtime();
         child.transport.ended().thenRun(child::endRequests);
@@ -262,10 +262,9 @@ public final class ConnectionRuntime {
     }
 
     /** Asks the nodes that the client knows for their status, and those that their answers name. */
-    CompletionStage<Collection<AdminReply.Status>> survey(Survey.Timeouts timeouts) {
+    public CompletionStage<Map<String, AdminReply.Status>> survey(Survey.Timeouts timeouts) {
         return servers()
-                .thenCompose(servers -> Survey.take(new ConnectionNodeAdmin(direct)::status, servers, timeouts))
-                .thenApply(Map::values);
+                .thenCompose(servers -> Survey.take(new ConnectionNodeAdmin(direct)::status, servers, timeouts));
     }
 
     /** Fails with a {@link RefusedException} unless all nodes know named machines. */

@@ -70,6 +70,7 @@ final class HttpTransport implements Transport {
 
     HttpTransport(
             HttpClientSettings settings, Target target, RequestQueue requestQueue, TunnelEnvironment environment) {
+        requestQueue.setTarget(target);
         this.environment = environment;
         this.requestQueue = requestQueue;
         this.settings = settings;

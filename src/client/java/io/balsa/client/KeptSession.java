@@ -4,6 +4,8 @@ import io.balsa.Applied;
 import io.balsa.InternalApi;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.MachineAddress;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
@@ -233,6 +235,30 @@ public final class KeptSession implements AutoCloseable {
     /** Returns the client of one of several machines, whose {@code submit} is that of this session. */
     public BalsaClient machine(String name) {
         return new MachineClient(connection, name, Optional.of(this));
+    }
+
+    /**
+     * Checks that a client's commands may be sent in this session, which exists only in the group that has opened it.
+     *
+     * @throws IllegalArgumentException when the client is that of another group or cluster
+     */
+    @InternalApi
+    public void requireGroupOf(ConnectionSource client) {
+        Target own = connection.runtime().requestQueue().target();
+        Target other = client.connection().runtime().requestQueue().target();
+        boolean otherCluster = !own.cluster().isEmpty()
+                && !other.cluster().isEmpty()
+                && !own.cluster().equals(other.cluster());
+        if (otherCluster || !groupOf(own).equals(groupOf(other))) {
+            throw new IllegalArgumentException(
+                    "the session belongs to " + (otherCluster ? "the cluster " + own.cluster() : groupOf(own))
+                            + ", and the client to " + (otherCluster ? other.cluster() : groupOf(other))
+                            + ": open a session for each shard or cluster, with KeptSession.open(client, timeToLive)");
+        }
+    }
+
+    private static String groupOf(Target target) {
+        return ShardSet.mayBeShard(target.group()) ? "the shard " + target.group() : "the main group";
     }
 
     /** @deprecated use {@code machine(machine).submit(command)} */

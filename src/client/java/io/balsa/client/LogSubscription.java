@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -294,6 +295,7 @@ public final class LogSubscription implements AutoCloseable {
         return connection
                 .runtime()
                 .survey(new Survey.Timeouts(connection.timeout(), Duration.ZERO))
+                .thenApply(Map::values)
                 .exceptionally(silence -> List.of());
     }
 

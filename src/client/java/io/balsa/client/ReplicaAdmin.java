@@ -6,6 +6,7 @@ import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.threads.TimerThread;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -14,12 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Verifies replicas, refills one, and skips a command, for {@link Admin}, the command line and HTTP. A node answers
+ * Verifies replicas, refills one, and skips a command, in one group for the {@link Administration}. A node answers
  * these requests when the work has begun. The status of the members then shows when it is done.
  *
  * <p>No step needs a session or a query, so all of them work while the state machine is blocked.
@@ -47,26 +47,6 @@ public final class ReplicaAdmin {
         this.timeout = timeout;
     }
 
-    /** Returns the same requests, which also pass the answers of each survey to a listener. */
-    public ReplicaAdmin telling(Consumer<Collection<Status>> listener) {
-        return new ReplicaAdmin(new Telling(members, listener), timeout);
-    }
-
-    private record Telling(Members members, Consumer<Collection<Status>> listener) implements Members {
-        @Override
-        public CompletionStage<Collection<Status>> survey() {
-            return members.survey().thenApply(answers -> {
-                listener.accept(answers);
-                return answers;
-            });
-        }
-
-        @Override
-        public CompletionStage<Begun> ask(String address, AdminQuestion request) {
-            return members.ask(address, request);
-        }
-    }
-
     /** The proof that a node has accepted a request: its term at that time, and {@link Begun#index}. */
     private record Accepted(long term, long index) {}
 
@@ -78,7 +58,7 @@ public final class ReplicaAdmin {
      */
     private record Receiver(Function<Collection<Status>, Optional<Status>> among, String silence) {}
 
-    private record Deadline(long start, long nanos) {
+    record Deadline(long start, long nanos) {
         static final Deadline NOW = after(Duration.ZERO);
 
         static Deadline after(Duration time) {
@@ -104,7 +84,7 @@ public final class ReplicaAdmin {
         return toLeader(AdminQuestion.Plain.VERIFY, end).thenCompose(accepted -> {
             Predicate<Collection<Status>> complete = answers ->
                     !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
-            return Admin.afterAcceptance(
+            return afterAcceptance(
                     poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
                             .thenCompose(answers -> complete.test(answers) || end.hasPassed()
                                     ? repeatedIfBusy(meaningful(Verification.of(answers, accepted.index())), end)
@@ -152,10 +132,9 @@ public final class ReplicaAdmin {
                 .filter(status -> !status.replica().map(Replica::refilling).orElse(true))
                 .filter(status -> status.applied() > before || hasGivenUp(status, before));
         return poll(answers -> ended.apply(answers).isPresent(), end).thenApply(answers -> {
-            Status status =
-                    ended.apply(answers).orElseThrow(() -> Admin.unknown(id + " has not been refilled in time"));
+            Status status = ended.apply(answers).orElseThrow(() -> unknown(id + " has not been refilled in time"));
             if (hasGivenUp(status, before)) {
-                throw Admin.unknown(id + " has given up the refill, because it lost its leader or was restarted");
+                throw unknown(id + " has given up the refill, because it lost its leader or was restarted");
             }
             return status.applied();
         });
@@ -173,7 +152,7 @@ public final class ReplicaAdmin {
                         answers -> notSkipped(index, answers).isEmpty(), end)
                 .thenApply(answers -> {
                     notSkipped(index, answers).ifPresent(why -> {
-                        throw Admin.unknown(why);
+                        throw unknown(why);
                     });
                     return accepted.index();
                 }));
@@ -234,7 +213,7 @@ public final class ReplicaAdmin {
                         again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer));
                 // The refusal is not certain: a node of an earlier release may have passed the request on twice, and
                 // the leader may have accepted the other copy.
-                return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? Admin.unknownIfUnavailable(next) : next;
+                return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? unknownIfUnavailable(next) : next;
             });
         });
     }
@@ -247,7 +226,7 @@ public final class ReplicaAdmin {
                 .member(node.node())
                 .orElseThrow(() -> new UnavailableException(node.node() + " is leaving the cluster"))
                 .address();
-        return Admin.unknownIfUnanswered(members.ask(address, request));
+        return unknownIf(members.ask(address, request), AdminFailure::isSilence);
     }
 
     /** Returns the reason of a temporary refusal. Throws an exception for a final one. */
@@ -261,7 +240,7 @@ public final class ReplicaAdmin {
 
     /** Returns the first answers that meet the condition, or the last ones before the deadline. */
     private CompletionStage<Collection<Status>> poll(Predicate<Collection<Status>> done, Deadline end) {
-        return Admin.afterAcceptance(members.survey())
+        return afterAcceptance(members.survey())
                 .thenCompose(answers -> done.test(answers) || end.hasPassed()
                         ? CompletableFuture.completedFuture(answers)
                         : TimerThread.pause(PAUSE).thenCompose(later -> poll(done, end)));
@@ -276,5 +255,31 @@ public final class ReplicaAdmin {
 
     private static Optional<Status> status(Collection<Status> answers, String id) {
         return answers.stream().filter(status -> status.node().equals(id)).findFirst();
+    }
+
+    /**
+     * Turns an unavailable repetition into an unknown outcome, because a node may have accepted the earlier attempt.
+     */
+    private static <T> CompletionStage<T> unknownIfUnavailable(CompletionStage<T> next) {
+        return unknownIf(next, UnavailableException.class::isInstance);
+    }
+
+    /**
+     * Turns a failure of a step into an unknown outcome. A node has already accepted the request, so the caller must
+     * not be told that nothing was done.
+     */
+    private static <T> CompletionStage<T> afterAcceptance(CompletionStage<T> step) {
+        return unknownIf(step, cause -> cause instanceof UnavailableException || cause instanceof RefusedException);
+    }
+
+    private static RuntimeException unknown(String reason) {
+        return new OutcomeUnknownException(reason + ". The request may still take effect; repeating it is safe");
+    }
+
+    private static <T> CompletionStage<T> unknownIf(CompletionStage<T> stage, Predicate<Throwable> isDoubtful) {
+        return stage.exceptionallyCompose(failure -> {
+            Throwable cause = Waits.causeOf(failure);
+            return CompletableFuture.failedFuture(isDoubtful.test(cause) ? unknown(cause.getMessage()) : cause);
+        });
     }
 }

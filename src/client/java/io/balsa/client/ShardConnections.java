@@ -32,7 +32,7 @@ final class ShardConnections {
             return CompletableFuture.completedFuture(sets.get(name));
         }
         return parent.survey(BRIEFLY).thenCompose(answers -> {
-            AdminReply.Status newest = Survey.newest(answers);
+            AdminReply.Status newest = Survey.newest(answers.values());
             for (ShardSet set : newest.shards()) {
                 if (set.name().equals(name)) {
                     return CompletableFuture.completedFuture(

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,8 @@ import java.util.stream.Collectors;
  * @param suspended the ids of the members that are suspended, because this comparison or an earlier one has found them
  *     in the minority
  * @param agreedIndex the last index at which all of these members are known to have agreed; 0 for none
+ * @param shards the result of each shard, by its name. The components before it are about the main group
+ * @param unverified why other shards could not be compared; each message begins with the shard
  */
 @LowLevel
 public record Verification(
@@ -35,12 +38,31 @@ public record Verification(
         SortedMap<String, Digests> digests,
         SortedMap<String, Omission> omitted,
         List<String> suspended,
-        long agreedIndex) {
+        long agreedIndex,
+        Map<String, Verification> shards,
+        List<RuntimeException> unverified) {
     @InternalApi
     public Verification {
         digests = Collections.unmodifiableSortedMap(new TreeMap<>(digests));
         omitted = Collections.unmodifiableSortedMap(new TreeMap<>(omitted));
         suspended = List.copyOf(suspended);
+        shards = Collections.unmodifiableMap(new LinkedHashMap<>(shards));
+        unverified = List.copyOf(unverified);
+    }
+
+    /** Creates the result of one group. */
+    @InternalApi
+    public Verification(
+            long index,
+            SortedMap<String, Digests> digests,
+            SortedMap<String, Omission> omitted,
+            List<String> suspended,
+            long agreedIndex) {
+        this(index, digests, omitted, suspended, agreedIndex, Map.of(), List.of());
+    }
+
+    Verification with(Map<String, Verification> ofShards, List<RuntimeException> failures) {
+        return new Verification(index, digests, omitted, suspended, agreedIndex, ofShards, failures);
     }
 
     /** Why a member was not compared. */
@@ -57,9 +79,17 @@ public record Verification(
 
     /**
      * Returns whether all members that were compared have the same state in all their machines, and no member is
-     * suspended. It is false when a machine was {@link #leftOut}.
+     * suspended. It is false when a machine was {@link #leftOut}, and unless all {@link #shards} are sound.
      */
     public boolean isSound() {
+        return isGroupSound()
+                && unverified.isEmpty()
+                && shards.values().stream().allMatch(Verification::isSound);
+    }
+
+    /** Does {@link #isSound} without the shards. */
+    @InternalApi
+    public boolean isGroupSound() {
         return differing().isEmpty() && suspended.isEmpty() && leftOut().isEmpty();
     }
 

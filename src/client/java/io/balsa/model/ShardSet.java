@@ -50,16 +50,6 @@ public record ShardSet(String name, int count, int replicas) {
         return group.matches("[a-z][a-z0-9-]*-\\d{1,2}");
     }
 
-    /**
-     * Names a shard in the commands that a text advises, because without that they would act on the main group.
-     */
-    public static String adviceFor(String group, String text) {
-        return text.replaceAll(
-                "client\\.sh (?=(refill|verify|log|leader|snapshot|status|replication"
-                        + "|session|reader|member (replace|list))\\b)",
-                "client.sh --group " + group + " ");
-    }
-
     /** Returns the names of all groups, in the order of the shards. */
     public List<String> groups() {
         return IntStream.range(0, count).mapToObj(this::group).toList();

@@ -50,6 +50,8 @@ public final class TypedClient {
      * Returns a client of the same machine whose commands belong to a session. When this process dies, the machine
      * learns of it after the session's time to live. A connection's own session ends only when the connection is
      * closed, or after {@code raft.session.expire-after} without a command.
+     *
+     * @throws IllegalArgumentException when the session was opened in another group than that of this client
      */
     public TypedClient in(KeptSession session) {
         return new TypedClient(client, encoded.in(Objects.requireNonNull(session, "session")), codecs);
@@ -177,7 +179,7 @@ public final class TypedClient {
         }
         return "not applied: the cluster runs version " + version + " of the state machine, which cannot read this "
                 + format.name()
-                + "; if a later version can, start all nodes with it (client.sh status shows the versions)";
+                + "; if a later version can, start all nodes with it (client.sh diagnose says why it waits)";
     }
 
     static String firstLine(IOException failure) {

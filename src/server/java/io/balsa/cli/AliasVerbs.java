@@ -3,8 +3,10 @@ package io.balsa.cli;
 import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.cli.failure.Failure;
+import io.balsa.model.Scope;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.show.ClusterView;
+import io.balsa.show.Covers;
 import io.balsa.show.EntryLine;
 import io.balsa.show.LogListing;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ final class AliasVerbs {
     private AliasVerbs() {}
 
     @Command(name = "addLog", description = "Appends the words as one text, and waits until a majority has it on disk.")
+    @Covers(Scope.GROUP)
     static final class AddLog extends Verb {
         @Parameters(paramLabel = "WORD", arity = "0..*")
         private List<String> words;
@@ -39,6 +42,7 @@ final class AliasVerbs {
     @Command(
             name = "logs",
             description = "Shows the first N entries of the log; with -N the last ones, newest first; without N all.")
+    @Covers(Scope.GROUP)
     static final class Logs extends Verb {
         /** The most entries in memory at a time. */
         private static final long WINDOW = 1000;
@@ -72,6 +76,7 @@ final class AliasVerbs {
     }
 
     @Command(name = "goLeader", description = "Makes a member the leader.")
+    @Covers(Scope.GROUP)
     static final class GoLeader extends Verb {
         @Parameters(
                 arity = "0..1",

@@ -21,10 +21,12 @@ import io.balsa.coordination.Held;
 import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
+import io.balsa.model.Scope;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.Covers;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.HashSet;
@@ -50,6 +52,7 @@ import picocli.CommandLine.Parameters;
             "Members that ask at the same time get their turns one after the other. The wait also ends when for 25 s"
                     + " there is no leader, or all voters that run have asked."
         })
+@Covers(Scope.CLUSTER)
 final class AwaitStopVerb extends Verb {
     private static final String LOCKS = "balsa/stopping/";
 

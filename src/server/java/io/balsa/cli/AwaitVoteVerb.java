@@ -7,10 +7,12 @@ import io.balsa.cli.pod.Pod;
 import io.balsa.cli.pod.ShrinkRule;
 import io.balsa.cli.pod.StatefulSet;
 import io.balsa.cli.pod.StopRule;
+import io.balsa.model.Scope;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.Covers;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Map;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Parameters;
             "It also removes the members for which there is to be no pod. While there is no leader, a pod of the newest"
                     + " revision deletes outdated pods that are not ready."
         })
+@Covers(Scope.CLUSTER)
 final class AwaitVoteVerb extends Verb {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
 

@@ -6,14 +6,14 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.BackupSource;
 import io.balsa.cli.program.CleanupAtExit;
 import io.balsa.client.BackupDownload;
+import io.balsa.client.GroupAccess;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
+import io.balsa.client.ShardVisitor;
 import io.balsa.client.UnavailableException;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.show.ClusterView;
-import io.balsa.show.ShardViews;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,31 +23,26 @@ import java.util.function.Supplier;
 /** The pieces of a running cluster's backup, for a verb that waits for each. */
 record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
     static <T> T ofCluster(ClientMain client, boolean namesGroup, Function<Iterator<byte[]>, T> receiver) {
-        ClusterView view = LeaderWait.forAny(client);
+        ClusterView view =
+                ClusterView.from(await(client.administration().group().awaitLeader()));
         if (view.hasShards() && !namesGroup) {
-            throw new BackupSource.HasShards(
-                    view.group(),
-                    view.shardGroups(),
-                    new Groups(client, new ShardViews(client.cluster().nodes(), view)));
+            throw new BackupSource.HasShards(view.group(), view.shardGroups(), new Groups(client, view));
         }
         return pass(prepare(client.cluster().nodes(), view), receiver);
     }
 
-    private record Groups(ClientMain client, ShardViews views) implements BackupSource.OfGroups {
+    private record Groups(ClientMain client, ClusterView main) implements BackupSource.OfGroups {
         @Override
         public <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver) {
-            if (group.equals(views.main().group())) {
+            if (group.equals(main.group())) {
                 return ofCluster(client, true, receiver);
             }
-            ShardStatus shard = await(views.list()).shards().stream()
-                    .filter(one -> one.group().equals(group))
+            ShardVisitor visitor = new ShardVisitor(client.administration().group(), main.answers());
+            GroupAccess shard = await(visitor.shards(one -> one.group().equals(group))).stream()
                     .findFirst()
-                    .orElseThrow(() -> Failure.unavailable("no member knows " + group));
-            ClusterView view = LeaderWait.until(
-                    client,
-                    () -> await(views.view(shard)).orElseThrow(() -> Failure.unavailable("none of its nodes answers")),
-                    ClusterView::isLed);
-            return pass(prepare(views.nodes().ofShard(group), view), receiver);
+                    .orElseThrow(() -> Failure.unavailable("no member knows " + group))
+                    .access();
+            return pass(prepare(shard.nodes(), ClusterView.from(await(shard.awaitLeader()))), receiver);
         }
     }
 

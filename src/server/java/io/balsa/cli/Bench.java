@@ -7,7 +7,10 @@ import io.balsa.cli.bench.LoadResult;
 import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
+import io.balsa.show.Covers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -21,6 +24,7 @@ import picocli.CommandLine.Option;
  * Latency is measured from sending to the answer.
  */
 @Command(name = "bench", description = "Sends puts as fast as the cluster answers, and measures how long they take.")
+@Covers(Scope.GROUP)
 final class Bench extends Verb {
     @Option(
             names = "--clients",
@@ -61,7 +65,7 @@ final class Bench extends Verb {
         if (clients < 1 || inFlight < 1 || size < 0 || seconds < 1) {
             throw Failure.usage(
                     "--clients, --in-flight and --seconds must be 1 or more, and --size 0 or more",
-                    "client.sh bench without options uses the defaults");
+                    Advice.run("bench without options uses the defaults"));
         }
         if ((long) clients * inFlight > ClosedLoop.MAX_LOOPS) {
             throw Failure.usage(

@@ -17,7 +17,11 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
+import io.balsa.model.ShardSet;
 import io.balsa.show.Answer;
+import io.balsa.show.Covers;
 import io.balsa.threads.Waits;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -43,6 +47,7 @@ final class BulkVerbs {
                 "Writes the keys that begin with PREFIX as JSON, with their values and times to live.",
                 "It leaves out keys that end with a session. While clients write, it is not one moment of the store."
             })
+    @Covers(Scope.SET)
     static final class ExportVerb extends Verb {
         @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
         private Optional<String> prefix = Optional.empty();
@@ -73,6 +78,7 @@ final class BulkVerbs {
                 throw Failure.usage("there are two prefixes", "give one, with or without --prefix");
             }
             byte[] chosen = bytes(prefix.or(() -> prefixOption).orElse(""));
+            new ShardsLeftOut(client).refuse();
             onKeys(client, keys -> {
                 Export export = new Export(keys, client.output(), chosen, !withoutExpiries);
                 if (file.equals(STANDARD)) {
@@ -90,6 +96,7 @@ final class BulkVerbs {
                 "Sets the keys that export, etcdctl get -w json or consul kv export has written.",
                 "It writes nothing if the input has a mistake, or if a key has another value. It can be repeated."
             })
+    @Covers(Scope.SET)
     static final class ImportVerb extends Verb {
         @Parameters(
                 paramLabel = "FILE",
@@ -122,6 +129,9 @@ final class BulkVerbs {
                 description = "For keys with a lease of etcd: skip, forever, or a time to live as in 60s.")
         private Optional<Leases> leases = Optional.empty();
 
+        @Option(names = "--other-group", description = "Also imports the export of a shard into another group.")
+        private boolean otherGroup;
+
         @Override
         void run(ClientMain client) {
             Import.Options options = options();
@@ -144,13 +154,14 @@ final class BulkVerbs {
             Import.Conflicts conflicts = overwrites
                     ? Import.Conflicts.OVERWRITE
                     : keepsExisting ? Import.Conflicts.KEEP : Import.Conflicts.REFUSE;
-            return new Import.Options(bytes(prefix.orElse("")), toPrefix.map(Verb::bytes), leases, conflicts, dryRun);
+            return new Import.Options(
+                    bytes(prefix.orElse("")), toPrefix.map(Verb::bytes), leases, conflicts, dryRun, otherGroup);
         }
 
         private static InputStream input(ClientMain client) {
             return client.input()
                     .orElseThrow(() -> Failure.usage(
-                            "standard input is a terminal, or brings the verbs", "client.sh import FILE"));
+                            "standard input is a terminal, or brings the verbs", Advice.run("import FILE")));
         }
     }
 
@@ -234,6 +245,11 @@ final class BulkVerbs {
             return cluster.maxCommandBytes();
         }
 
+        @Override
+        public Optional<String> shard() {
+            return client.namedGroup().filter(ShardSet::mayBeShard);
+        }
+
         /** Adds to a failure how far the work has come. After a write was sent, "nothing was done" is not true. */
         Failure withState(Failure failure) {
             boolean mayNotWrite = confirmed == 0 && failure.exitCode() == ClientExitCode.CONFIGURATION;
@@ -243,17 +259,17 @@ final class BulkVerbs {
             ClientExitCode code = failure.exitCode() == ClientExitCode.UNAVAILABLE
                     ? ClientExitCode.OUTCOME_UNKNOWN
                     : failure.exitCode();
-            String first =
+            Advice first =
                     switch (code) {
-                        case OUTCOME_UNKNOWN -> "client.sh status shows which nodes answer";
-                        case FULL -> "make room";
+                        case OUTCOME_UNKNOWN -> Advice.run("status shows which nodes answer");
+                        case FULL -> Advice.of("make room");
                         default -> failure.hint();
                     };
             return new Failure(
                     code,
                     "stopped after " + confirmed + " keys, and up to " + (sent - confirmed) + " more may be done: "
                             + failure.getMessage(),
-                    first + "; then repeat this command, which does the rest");
+                    first.and(Advice.of("then repeat this command, which does the rest")));
         }
     }
 }

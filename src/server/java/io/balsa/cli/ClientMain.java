@@ -6,15 +6,16 @@ import io.balsa.cli.cluster.ClusterAddresses;
 import io.balsa.cli.cluster.ExampleCluster;
 import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.BackupSource;
+import io.balsa.client.Administration;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.Problem;
-import io.balsa.model.ShardSet;
-import io.balsa.startup.NameCache;
+import io.balsa.model.Advice;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Output;
+import io.balsa.startup.NameCache;
 import io.balsa.threads.LogQueue;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -202,9 +203,26 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         return Optional.ofNullable(prompt.orElse(this).group);
     }
 
-    /** Returns a message whose advice is for the same shard as this line. A prompt stays with its shard anyway. */
-    String advice(String text) {
-        return group != null && ShardSet.mayBeShard(group) ? ShardSet.adviceFor(group, text) : text;
+    /** Returns advice for the group of this line. A prompt stays with its group, but a script ends at a failure. */
+    String advice(Advice advice) {
+        return advice.in(prompt.isPresent() && hasOwnInput() ? "" : namedGroup().orElse(""));
+    }
+
+    /** Returns whether {@code --shard} has chosen the group. */
+    boolean isRoutedByKey() {
+        return prompt.orElse(this).shardKey != null;
+    }
+
+    @Override
+    public Optional<String> chosenGroup() {
+        if (shardKey != null) {
+            throw Failure.usage("--shard needs a running cluster", "name the shard with --group, or only its folder");
+        }
+        return Optional.ofNullable(group).or(this::namedGroup);
+    }
+
+    Administration administration() {
+        return cluster().administration();
     }
 
     /** Turns {@code --shard} into {@code --group}. Call it before the verb or the prompt runs. */

@@ -4,23 +4,27 @@ import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.Connection;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
+import io.balsa.client.ShardVisitor;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.measure.ProgramInfo;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.protocol.reply.AdminReply.Transferred;
-import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.Covers;
 import io.balsa.show.FollowerTable;
+import io.balsa.show.diagnosis.ClusterChecks;
 import io.balsa.show.diagnosis.Diagnosis;
 import io.balsa.show.diagnosis.DiagnosisCollector;
 import io.balsa.show.diagnosis.Finding;
-import io.balsa.show.diagnosis.ReaderChecks;
-import io.balsa.show.diagnosis.ShardChecks;
 import io.balsa.show.diagnosis.Thresholds;
+import io.balsa.show.machine.JsonClient;
+import io.balsa.typed.Readers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -49,6 +54,7 @@ final class ClusterVerbs {
     private ClusterVerbs() {}
 
     @Command(name = "status", description = "Shows the state of every member, including those that do not answer.")
+    @Covers(Scope.GROUP)
     static final class ShowStatus extends Verb {
         private static final String CLEAR = "\u001b[H\u001b[2J";
 
@@ -98,6 +104,7 @@ final class ClusterVerbs {
             name = "diagnose",
             description = "Finds problems and says what to do next: one line for each problem, the worst first.",
             footer = {"", "Exit code 0 if there is no problem, 9 if there is one, even when no member answers."})
+    @Covers(Scope.CLUSTER)
     static final class Diagnose extends Verb {
         @Option(names = "--json", description = "The same as -o json.")
         private boolean json;
@@ -151,21 +158,29 @@ final class ClusterVerbs {
                         address -> CompletableFuture.failedFuture(reason),
                         questions.listens());
             }
-            DiagnosisCollector collector =
-                    new DiagnosisCollector(questions, DiagnosisCollector.TIMEOUT, ProgramInfo::wallClockMillis);
-            ShardChecks shards = new ShardChecks(nodes, new Thresholds(lag, sync, drift), ProgramInfo::wallClockMillis);
-            return await(collector
-                    .examine(new TreeMap<>(members), shards.thresholds())
-                    .thenCompose(shards::addTo));
+            ClusterChecks checks = new ClusterChecks(
+                    client.administration().group(),
+                    (shard, machine) -> readers(client, shard, machine),
+                    new Thresholds(lag, sync, drift),
+                    ProgramInfo::wallClockMillis,
+                    Runnable::run);
+            return await(checks.examine(questions, new TreeMap<>(members)));
+        }
+
+        private static CompletionStage<Readers> readers(
+                ClientMain client, Optional<ShardVisitor.Shard> shard, Optional<String> machine) {
+            Connection first = client.cluster().connection();
+            return shard.map(one -> first.shards(one.set().name()).thenApply(shards -> shards.all()
+                            .get(one.set().groups().indexOf(one.group()))
+                            .connection()))
+                    .orElseGet(() -> CompletableFuture.completedFuture(first))
+                    .thenCompose(group ->
+                            new JsonClient(group, group, machine).readers(false).list());
         }
 
         @Override
         void run(ClientMain client) {
-            Diagnosis diagnosis = await(
-                            ReaderChecks.addTo(examine(client), machine -> MachineVerbs.machine(client, machine)
-                                    .readers(false)
-                                    .list()))
-                    .without(except);
+            Diagnosis diagnosis = examine(client).without(except);
             client.output().print(diagnosis.toAnswer(), json ? Answer.Format.JSON : client.format());
             List<Finding> findings = diagnosis.findings();
             if (!findings.isEmpty()) {
@@ -189,6 +204,7 @@ final class ClusterVerbs {
     static final class Leader {}
 
     @Command(name = "show", description = "Shows which member leads.")
+    @Covers(Scope.GROUP)
     static final class LeaderShow extends Verb {
         @Override
         void run(ClientMain client) {
@@ -201,6 +217,7 @@ final class ClusterVerbs {
     }
 
     @Command(name = "replication", description = "Shows how far the leader has sent its log to each follower.")
+    @Covers(Scope.GROUP)
     static final class Replication extends Verb {
         @Override
         void run(ClientMain client) {
@@ -213,6 +230,7 @@ final class ClusterVerbs {
     @Command(
             name = "transfer",
             description = "Transfers the leadership to another member, and shows which member leads.")
+    @Covers(Scope.GROUP)
     static final class LeaderTransfer extends Verb {
         @Parameters(
                 arity = "0..1",
@@ -227,76 +245,14 @@ final class ClusterVerbs {
     }
 
     static void transfer(ClientMain client, Optional<String> target) {
-        // Without a target the operator means the present leader. One that is elected meanwhile must not be deposed.
-        ClusterView view = target.isPresent()
-                ? LeaderWait.forAny(client)
-                : client.cluster().view();
-        target.filter(id -> !view.nodes().containsKey(id)).ifPresent(id -> {
-            throw Failure.notAMember(id);
-        });
-        Status leader = view.leading().orElseThrow(() -> target.isPresent() ? noLeader(view) : noLeaderNow(view));
-        String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
-        Failure unknown = unseenEnd(leader.node());
-        Transferred answer =
-                Verb.duringChange(() -> await(client.cluster().nodes().transfer(address, target)), unknown);
-        answer.reason().ifPresent(reason -> {
-            throw new Failure(ClientExitCode.UNSAFE, reason, "client.sh diagnose shows the state of each member");
-        });
-        // If the leader has stepped down before it got the request, the next leader shows the outcome.
-        answer.refusal().filter(why -> why != Refusal.NOT_LEADER).ifPresent(why -> {
-            throw failure(why, leader.node(), target.orElse("the next leader"));
-        });
-        boolean leadsAlready = target.equals(Optional.of(leader.node()));
-        ClusterView after = leadsAlready
-                ? view
-                : Verb.afterChange(() -> LeaderWait.forOneAfter(leader.term(), client), failure -> unknown)
-                        .orElseThrow(() -> unknown);
-        LeaderShow.show(client, after);
-        target.filter(id -> !after.leader().equals(target)).ifPresent(id -> {
-            throw unknown(after.leader().orElseThrow() + " leads instead of " + id);
-        });
-    }
-
-    /** The leader may have accepted the transfer, or has lost its leadership by it. */
-    private static Failure unseenEnd(String leader) {
-        return unknown("no member has taken over from " + leader + " in time; one may still do so");
-    }
-
-    private static Failure unknown(String message) {
-        return new Failure(
-                ClientExitCode.OUTCOME_UNKNOWN,
-                message,
-                "client.sh leader shows which member leads; repeating this is safe");
-    }
-
-    private static Failure failure(Refusal refusal, String leader, String target) {
-        return switch (refusal) {
-            case NOT_A_VOTER ->
-                new Failure(
-                        ClientExitCode.UNSAFE,
-                        target + " has no vote and cannot lead",
-                        "client.sh member list shows which members vote");
-            case NOBODY_ELSE ->
-                new Failure(
-                        ClientExitCode.UNSAFE,
-                        leader + " is the only voter",
-                        "client.sh member list shows which members vote");
-            case IN_VAIN ->
-                unknown("no member took over from " + leader + " within an election timeout; " + leader
-                        + " still leads, but one that it has asked may yet do so");
-            case UNDER_WAY -> Failure.unavailable("another transfer is under way");
-            case NOT_LEADER -> Failure.unavailable(leader + " has just stepped down");
-        };
-    }
-
-    private static Failure noLeader(ClusterView view) {
-        return Failure.unavailable(view.whyNoLeader());
+        LeaderShow.show(client, ClusterView.from(await(client.administration().transfer(target))));
     }
 
     /** For verbs about the present leader, which wait for no election. */
     private static Failure noLeaderNow(ClusterView view) {
-        return noLeader(view)
-                .withHint("ask again after the election; client.sh status shows which nodes answer; bin/node.sh"
-                        + " starts a node");
+        return Failure.unavailable(view.whyNoLeader())
+                .withHint(Advice.of(
+                        "ask again after the election; ",
+                        "status shows which nodes answer; bin/node.sh" + " starts a node"));
     }
 }

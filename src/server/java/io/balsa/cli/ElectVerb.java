@@ -17,9 +17,12 @@ import io.balsa.coordination.Election;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
-import io.balsa.startup.NetworkSettings;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
+import io.balsa.show.Covers;
 import io.balsa.show.TextTable;
+import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -48,6 +51,7 @@ import picocli.CommandLine.Parameters;
             "Without a program: shows the leader; exit code 1 when there is none."
         },
         footer = {"", "Example: client.sh elect scheduler --value \"$(hostname)\" -- ./scheduler.sh"})
+@Covers(Scope.GROUP)
 final class ElectVerb extends Verb {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the election.")
     private String name;
@@ -80,7 +84,7 @@ final class ElectVerb extends Verb {
         LockVerbs.checkName(name);
         if (command.isEmpty() && value != null) {
             throw Failure.usage(
-                    "--value is for a client that takes part", "client.sh elect NAME --value TEXT -- COMMAND");
+                    "--value is for a client that takes part", Advice.run("elect NAME --value TEXT -- COMMAND"));
         }
         if (!command.isEmpty() && watch) {
             throw Failure.usage("--watch only shows the leader", "leave out --watch, or the program");
@@ -166,7 +170,7 @@ final class ElectVerb extends Verb {
         if (state.isFree() && !watch) {
             client.printIfJson(leader(state).json());
             throw new Failure(
-                    ClientExitCode.REFUSED, name + " has no leader", "client.sh elect NAME -- COMMAND takes part");
+                    ClientExitCode.REFUSED, name + " has no leader", Advice.run("elect NAME -- COMMAND takes part"));
         }
         client.print(leader(state));
         if (watch) {

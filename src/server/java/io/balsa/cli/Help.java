@@ -1,7 +1,9 @@
 package io.balsa.cli;
 
 import io.balsa.measure.ProgramInfo;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
+import io.balsa.show.Covers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** The verb {@code help}, which prints the same as {@code --help}. */
 @Command(name = "help", description = "Lists the verbs, or shows how one is used: help log show.")
+@Covers(Scope.NODE)
 final class Help extends Verb {
     @Parameters(paramLabel = "VERB", arity = "0..*", description = "The verb to explain; default: lists all.")
     private List<String> words = List.of();
@@ -31,6 +34,7 @@ final class Help extends Verb {
 
     /** The verb {@code version}, which prints the same as {@code --version}. */
     @Command(name = "version", description = "Shows which version this is.", hidden = true)
+    @Covers(Scope.NODE)
     static final class Version extends Verb {
         @Override
         void run(ClientMain client) {

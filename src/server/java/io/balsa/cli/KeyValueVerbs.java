@@ -12,8 +12,11 @@ import io.balsa.coordination.Decoding;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.ChangeLine;
+import io.balsa.show.Covers;
 import io.balsa.show.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +43,7 @@ final class KeyValueVerbs {
             name = "put",
             aliases = "set",
             description = "Sets the value of a key, for ever unless an option says otherwise.")
+    @Covers(Scope.GROUP)
     static final class Put extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -89,6 +93,7 @@ final class KeyValueVerbs {
     }
 
     @Command(name = "get", description = "Prints the value of a key; exit code 1 when there is none.")
+    @Covers(Scope.GROUP)
     static final class Get extends Verb {
         @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -115,6 +120,7 @@ final class KeyValueVerbs {
             name = "del",
             aliases = {"delete", "rm"},
             description = "Removes a key; exit code 1 when it is not there. With --prefix: all that begin with KEY.")
+    @Covers(Scope.GROUP)
     static final class Del extends Verb {
         @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -143,15 +149,28 @@ final class KeyValueVerbs {
             }
         }
 
+        @Override
+        Scope scope() {
+            return isPrefix ? Scope.SET : super.scope();
+        }
+
         private void deletePrefix(ClientMain client) {
+            if (key.isEmpty() && client.isRoutedByKey() && !dryRun) {
+                throw new Failure(
+                        ClientExitCode.UNSAFE,
+                        "other routing keys share this shard, and their keys would be deleted too; nothing was deleted",
+                        "give a prefix, or name the whole shard with --group "
+                                + client.namedGroup().orElseThrow());
+            }
             if (key.isEmpty() && !mayBeAll) {
                 throw Failure.usage(
                         "the prefix is empty, as an unset variable of the shell is; nothing was deleted",
-                        "to delete every key: client.sh del --prefix --all ''");
+                        Advice.of("to delete every key: ", "del --prefix --all ''"));
             }
             if (sessionOptions.isGiven()) {
                 throw Failure.usage("--session is for one command, and --prefix sends many", "leave out --session");
             }
+            new ShardsLeftOut(client).refuse();
             BulkVerbs.onKeys(client, keys -> {
                 PrefixDeletion deletion = new PrefixDeletion(keys, client.output(), bytes(key));
                 client.print(dryRun ? deletion.count() : deletion.run());
@@ -160,6 +179,7 @@ final class KeyValueVerbs {
     }
 
     @Command(name = "cas", description = "Sets a key to NEW if its value is OLD; otherwise exit code 1.")
+    @Covers(Scope.GROUP)
     static final class Cas extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -190,6 +210,7 @@ final class KeyValueVerbs {
     @Command(
             name = "incr",
             description = "Adds N to the number under a key, or to 0 if there is no such key, and prints the sum.")
+    @Covers(Scope.GROUP)
     static final class Incr extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -214,6 +235,7 @@ final class KeyValueVerbs {
             name = "scan",
             aliases = {"ls", "keys"},
             description = "Lists the keys that begin with PREFIX, and their values.")
+    @Covers(Scope.SET)
     static final class Scan extends Verb {
         @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
         private String prefix = "";
@@ -376,9 +398,9 @@ final class KeyValueVerbs {
         if (reason != null) {
             json.put("error", status.name().toLowerCase(Locale.ROOT).replace('_', '-'));
             client.printIfJson(json);
-            String hint = status == KvReply.Status.MALFORMED
-                    ? "upgrade all nodes, and remove raft.format-level from their configuration"
-                    : "client.sh get or scan shows what is there";
+            Advice hint = status == KvReply.Status.MALFORMED
+                    ? Advice.of("upgrade all nodes, and remove raft.format-level from their configuration")
+                    : Advice.run("get or scan shows what is there");
             throw new Failure(ClientExitCode.REFUSED, reason, hint);
         }
     }

@@ -16,8 +16,11 @@ import io.balsa.coordination.TakenException;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
+import io.balsa.model.Advice;
 import io.balsa.model.MachineAddress;
+import io.balsa.model.Scope;
 import io.balsa.protocol.SessionList;
+import io.balsa.show.Covers;
 import io.balsa.show.LockList;
 import io.balsa.show.SessionTable;
 import java.time.Duration;
@@ -56,6 +59,7 @@ final class LockVerbs {
                 "program was stopped. 137: a signal has ended this client, which had to kill the program.",
                 "Example: client.sh lock backup --wait 0 -- ./backup.sh --full"
             })
+    @Covers(Scope.GROUP)
     static final class Lock extends Verb {
         private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
@@ -102,7 +106,8 @@ final class LockVerbs {
         void run(ClientMain client) {
             checkName(name);
             if (permits < 1 || permits > limit) {
-                throw Failure.usage("--permits must be 1 or more, and at most --of", "client.sh lock pool --of 3 -- …");
+                throw Failure.usage(
+                        "--permits must be 1 or more, and at most --of", Advice.run("lock pool --of 3 -- …"));
             }
             GuardedProgram program = program(client, command, timeToLive.get(), stopTimeout.get());
             CleanupAtExit.run(program, () -> {
@@ -157,7 +162,7 @@ final class LockVerbs {
                 }
                 throw failure;
             } catch (IllegalArgumentException otherLimit) {
-                throw Failure.usage(otherLimit.getMessage(), "client.sh locks shows how many permits it has");
+                throw Failure.usage(otherLimit.getMessage(), Advice.run("locks shows how many permits it has"));
             }
         }
 
@@ -165,7 +170,7 @@ final class LockVerbs {
             return new Failure(
                     ClientExitCode.REFUSED,
                     name + " is held by another client, so the program was not run",
-                    "client.sh locks shows the holders; a longer --wait waits for them");
+                    Advice.run("locks shows the holders; a longer --wait waits for them"));
         }
 
         private int run(GuardedProgram program, Held held) {
@@ -187,6 +192,7 @@ final class LockVerbs {
     @Command(
             name = "locks",
             description = "Lists the locks, semaphores and elections in use: who holds them, and who waits for them.")
+    @Covers(Scope.SET)
     static final class Locks extends Verb {
         @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Only names that begin with PREFIX.")
         private String prefix = "";
@@ -217,6 +223,7 @@ final class LockVerbs {
                 "The next holder gets a larger fence at once. A former holder learns of the loss at its next renewal,"
                         + " and may work until then."
             })
+    @Covers(Scope.GROUP)
     static final class Break extends Verb {
         @Parameters(paramLabel = "NAME", description = "The name of the lock.")
         private String name;
@@ -237,7 +244,7 @@ final class LockVerbs {
                 throw new Failure(
                         ClientExitCode.REFUSED,
                         name + " has no holder" + (fence == null ? "" : " with the fence " + fence),
-                        "client.sh locks shows the holders");
+                        Advice.run("locks shows the holders"));
             }
             SessionVerbs.close(client, holders.stream().map(SessionList.Row::id).toList());
             client.print(SessionTable.of(holders));

@@ -11,12 +11,15 @@ import io.balsa.client.Delivered;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.MalformedException;
+import io.balsa.model.Advice;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
+import io.balsa.model.Scope;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.Covers;
 import io.balsa.show.EntryDetails;
 import io.balsa.show.EntryLine;
 import io.balsa.show.LogListing;
@@ -48,6 +51,7 @@ import picocli.CommandLine.Parameters;
 final class LogVerbs {
 
     @Command(name = "append", description = "Appends a text, and waits until a majority has it on disk.")
+    @Covers(Scope.GROUP)
     static final class Append extends Verb {
         @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text, unless --stdin has it.")
         private String text;
@@ -70,6 +74,7 @@ final class LogVerbs {
     }
 
     @Command(name = "show", description = "Shows the log of the leader; without a leader, the most complete log.")
+    @Covers(Scope.GROUP)
     static final class Show extends Verb {
         @Option(names = "--from", paramLabel = "I", description = "The first index to show; default: the oldest.")
         private Optional<Long> from = Optional.empty();
@@ -113,11 +118,12 @@ final class LogVerbs {
                 .orElseThrow(() -> new Failure(
                         ClientExitCode.REFUSED,
                         "the log of " + source.id() + " ends at index " + page.lastIndex(),
-                        "client.sh log show --last 10"));
+                        Advice.run("log show --last 10")));
         client.print(EntryDetails.of(line));
     }
 
     @Command(name = "subscribe", description = "Prints committed entries as they arrive, until interrupted.")
+    @Covers(Scope.GROUP)
     static final class Subscribe extends Verb {
         @Parameters(
                 paramLabel = "PREFIX",
@@ -261,7 +267,7 @@ final class LogVerbs {
                     ClientExitCode.REFUSED,
                     "the log of " + node + " begins at index " + firstIndex
                             + "; a snapshot has replaced the earlier entries",
-                    "client.sh log show --from " + firstIndex);
+                    Advice.run("log show --from " + firstIndex));
         }
     }
 

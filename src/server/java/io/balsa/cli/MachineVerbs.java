@@ -9,7 +9,9 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.cli.program.CleanupAtExit;
 import io.balsa.client.Connection;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.model.Scope;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.show.Covers;
 import io.balsa.show.machine.JsonClient;
 import java.time.Duration;
 import java.util.Optional;
@@ -73,6 +75,7 @@ final class MachineVerbs {
                 "If the machine stashes the command, this waits for the answer; an interrupt takes the command from the"
                         + " stash. Without --session, the command's session ends with this verb."
             })
+    @Covers(Scope.GROUP)
     static final class Send extends Verb {
         @Mixin
         private Request request;
@@ -103,6 +106,7 @@ final class MachineVerbs {
     }
 
     @Command(name = "query", description = "Sends a query to your typed machine, and prints its reply as JSON.")
+    @Covers(Scope.GROUP)
     static final class Query extends Verb {
         @Mixin
         private Request request;

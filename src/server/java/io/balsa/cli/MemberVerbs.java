@@ -2,21 +2,22 @@ package io.balsa.cli;
 
 import static io.balsa.cli.failure.Blocking.await;
 
-import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.MemberAdmin;
 import io.balsa.config.PeerList;
+import io.balsa.model.Advice;
 import io.balsa.model.PeerAddress;
-import io.balsa.protocol.AdminQuestion;
+import io.balsa.model.Scope;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminRequest.Members;
-import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.Covers;
 import io.balsa.show.MemberList;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,6 +43,7 @@ final class MemberVerbs {
     static final class Member {}
 
     @Command(name = "list", description = "Lists the members, their addresses, and whether they vote.")
+    @Covers(Scope.GROUP)
     static final class ShowList extends Verb {
         @Override
         void run(ClientMain client) {
@@ -58,8 +60,6 @@ final class MemberVerbs {
                                 + " working until one does.")
         private boolean withoutQuorum;
 
-        private static final String VERSIONS = "client.sh diagnose shows the versions of the nodes";
-
         /** Asks the leader for this change. Returns the view of the cluster after the change is committed. */
         final ClusterView change(ClientMain client, Members members) {
             commit(client, members);
@@ -67,53 +67,19 @@ final class MemberVerbs {
         }
 
         /** Asks the leader for this change. Returns its answer after the change is committed. */
-        final MembersChanged commit(ClientMain client, Members members) {
-            Attempt last = LeaderWait.until(client, () -> attempt(client, members), Attempt::foundReadyLeader);
-            MembersChanged answer = last.answer();
-            answer.refusal().ifPresent(why -> {
-                Failure refused = answer.reason()
-                        .map(reason -> new Failure(
-                                ClientExitCode.UNSAFE,
-                                reason,
-                                why == MembersChanged.Refusal.SENSELESS ? "see shards.md" : VERSIONS))
-                        .orElseGet(() -> new RefusedChange(last.before(), members).failure(why));
-                throw new AdminQuestion.ChangeMembers(members).mayBeMadeInPart(why)
-                        ? RefusedChange.inPart(refused)
-                        : refused;
-            });
-            return answer;
-        }
-
-        private Attempt attempt(ClientMain client, Members members) {
-            ClusterView view = LeaderWait.forAny(client);
-            String address = view.leaderAddress().orElseThrow(() -> noLeader(view));
-            Members wanted = withoutQuorum ? members.forced() : members;
-            MembersChanged answer = duringChange(
-                    () -> await(client.cluster().nodes().changeMembers(address, wanted)),
-                    RefusedChange.unanswered(members));
-            return new Attempt(view, answer);
-        }
-
-        private record Attempt(ClusterView before, MembersChanged answer) {
-            /** A leader that was just elected is ready as soon as it has committed an entry. */
-            boolean foundReadyLeader() {
-                return !answer.refusal().equals(Optional.of(MembersChanged.Refusal.NOT_READY));
-            }
+        final MemberAdmin.Committed commit(ClientMain client, Members members) {
+            return await(client.administration().members().begin(withoutQuorum ? members.forced() : members));
         }
 
         static ClusterView viewAfterChange(ClientMain client) {
-            return afterChange(
-                    client.cluster()::view,
-                    failure -> new Failure(
-                            ClientExitCode.OUTCOME_UNKNOWN,
-                            "the change is committed, but no member answers any more",
-                            "client.sh member list shows the members; repeating it is safe"));
+            return ClusterView.from(await(client.administration().members().afterChange()));
         }
     }
 
     @Command(
             name = "add",
             description = "Adds a member without a vote, and prints the complete configuration file for its node.")
+    @Covers(Scope.CLUSTER)
     static final class Add extends ChangeVerb {
         @Parameters(index = "0", paramLabel = "ID", description = "The name of the new node.")
         private String id;
@@ -146,6 +112,7 @@ final class MemberVerbs {
     }
 
     @Command(name = "promote", description = "Gives members a vote, as soon as they have nearly the whole log.")
+    @Covers(Scope.CLUSTER)
     static final class Promote extends SeveralVerb {
         @Override
         Members changeOf(String... members) {
@@ -154,6 +121,7 @@ final class MemberVerbs {
     }
 
     @Command(name = "demote", description = "Takes the vote from members. They stay in the cluster.")
+    @Covers(Scope.CLUSTER)
     static final class Demote extends SeveralVerb {
         @Override
         Members changeOf(String... members) {
@@ -162,6 +130,7 @@ final class MemberVerbs {
     }
 
     @Command(name = "remove", description = "Removes members. Stop their nodes afterwards.")
+    @Covers(Scope.CLUSTER)
     static final class Remove extends SeveralVerb {
         @Override
         Members changeOf(String... members) {
@@ -175,6 +144,7 @@ final class MemberVerbs {
                 "Replaces a member: removes OLD when the new node NEW has the whole log.",
                 "With OLD alone: lets the node OLD return with an empty data folder."
             })
+    @Covers(Scope.CLUSTER)
     static final class Replace extends ChangeVerb {
         @Parameters(index = "0", paramLabel = "OLD", description = "The member to replace.")
         private String old;
@@ -187,14 +157,15 @@ final class MemberVerbs {
 
         @Override
         void run(ClientMain client) {
-            ClusterView before = LeaderWait.forAny(client);
+            ClusterView before =
+                    ClusterView.from(await(client.administration().group().awaitLeader()));
             ClusterView.Node member = before.nodes().get(old);
             // After a replacement OLD is gone and NEW is there. The leader knows whether this is its repetition.
             boolean mayBeMade = address != null && before.nodes().containsKey(id);
             if (member == null && !mayBeMade) {
                 throw Failure.notAMember(old);
             } else if (id == null) {
-                renew(client, before, member);
+                renew(client, member);
             } else if (address == null) {
                 throw Failure.usage(
                         "the address of " + id + " is missing",
@@ -209,28 +180,23 @@ final class MemberVerbs {
             }
         }
 
-        /** The shards come first, because the main group's answer may not come while the node is down. */
-        private void renew(ClientMain client, ClusterView before, ClusterView.Node member) {
-            List<String> shardsLeft = new MemberShards(client, before).renew(old);
-            shardsLeft.forEach(group -> client.output().remark(old + " is not yet replaced in " + group));
-            boolean discovery =
-                    commit(client, Members.renewing(old)).discovery().orElse(false);
+        private void renew(ClientMain client, ClusterView.Node member) {
+            MemberAdmin.Committed committed = commit(client, Members.renewing(old));
+            boolean discovery = committed.answer().discovery().orElse(false);
             ClusterView after = viewAfterChange(client);
             Answer file = joinConfig(after, old, member.address());
             remarkIfLearner(client, after, old);
             client.print(discovery ? onlyForScripts(file, member) : file);
-            if (!shardsLeft.isEmpty()) {
-                throw new Failure(
-                        ClientExitCode.OUTCOME_UNKNOWN,
-                        old + " is not yet replaced in " + String.join(", ", shardsLeft),
-                        "client.sh shard list shows whether they have a leader; repeating this is safe");
-            }
+            committed.requireWhole();
         }
 
         /** A replacement that was interrupted has taken the vote, and its repetition finds none to give back. */
         private static void remarkIfLearner(ClientMain client, ClusterView view, String member) {
-            if (view.nodes().containsKey(member) && !view.nodes().get(member).isVoter()) {
-                client.output().remark(member + " has no vote; to give it one: client.sh member promote " + member);
+            if (view.nodes().containsKey(member)
+                    && !view.nodes().get(member).isVoter()
+                    && !ShardSet.mayBeShard(view.group())) {
+                client.output()
+                        .remark(member + " has no vote; to give it one: " + view.command("member promote " + member));
             }
         }
     }
@@ -249,18 +215,14 @@ final class MemberVerbs {
      * @return whether the leader has confirmed it
      */
     static boolean offer(ClientMain client, ClusterView view, Members members, String words) {
-        Optional<String> problem;
         try {
-            problem = await(client.cluster()
-                            .nodes()
-                            .changeMembers(view.leaderAddress().orElseThrow(() -> noLeader(view)), members))
-                    .refusal()
-                    .map(why -> new RefusedChange(view, members).failure(why).getMessage());
-        } catch (Failure unanswered) {
-            problem = Optional.of(unanswered.getMessage());
+            await(client.administration().members().offer(view.answers(), members));
+            client.output().remark("member " + words + ": done");
+            return true;
+        } catch (Failure failure) {
+            client.output().remark("member " + words + ": " + failure.getMessage());
+            return false;
         }
-        client.output().remark("member " + words + ": " + problem.orElse("done"));
-        return problem.isEmpty();
     }
 
     /** Returns the full form of the address of a new member. */
@@ -269,7 +231,7 @@ final class MemberVerbs {
             PeerAddress.parse(address);
         } catch (IllegalArgumentException invalid) {
             throw Failure.usage(
-                    address + " " + invalid.getMessage(), "client.sh member list shows the addresses of the members");
+                    address + " " + invalid.getMessage(), Advice.run("member list shows the addresses of the members"));
         }
         new PeerList().add(id, address).ifPresent(why -> {
             throw Failure.usage(address + " cannot be a member", "it " + why);
@@ -282,9 +244,5 @@ final class MemberVerbs {
         view.nodes().values().forEach(node -> peers.put(node.id(), node.address()));
         peers.put(id, address);
         return JoinConfig.of(view.cluster(), view.group(), id, peers);
-    }
-
-    private static Failure noLeader(ClusterView view) {
-        return Failure.unavailable("there is no leader in term " + view.term());
     }
 }

@@ -4,6 +4,9 @@ import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
+import io.balsa.show.Covers;
 import io.balsa.show.machine.JsonClient;
 import io.balsa.show.machine.ReaderAnswers;
 import io.balsa.typed.Event;
@@ -28,6 +31,7 @@ import picocli.CommandLine.ScopeType;
             ReaderVerbs.Confirm.class,
             ReaderVerbs.Remove.class
         })
+@Covers(Scope.SET)
 final class ReaderVerbs extends Verb {
     @Option(names = "--machine", scope = ScopeType.INHERIT, paramLabel = "NAME", description = MachineVerbs.MACHINE)
     private Optional<String> machine = Optional.empty();
@@ -65,16 +69,17 @@ final class ReaderVerbs extends Verb {
             try {
                 run(client, MachineVerbs.typedMachine(client, parent.machine), reader);
             } catch (Failure failure) {
-                String list = "client.sh readers"
+                String list = "readers"
                         + parent.machine.map(one -> " --machine " + one).orElse("");
                 throw failure.exitCode() == ClientExitCode.REFUSED
-                        ? failure.withHint(list + " lists the readers and their positions")
+                        ? failure.withHint(Advice.run(list + " lists the readers and their positions"))
                         : failure;
             }
         }
     }
 
     @Command(name = "add", description = "Adds a reader, unless it exists. Events are kept until it confirms them.")
+    @Covers(Scope.GROUP)
     static final class Add extends OfReader {
         @Option(
                 names = "--after",
@@ -89,6 +94,7 @@ final class ReaderVerbs extends Verb {
     }
 
     @Command(name = "read", description = "Prints the next events of a reader, up to 1000, and confirms none.")
+    @Covers(Scope.GROUP)
     static final class Read extends OfReader {
         @Option(
                 names = "--after",
@@ -112,6 +118,7 @@ final class ReaderVerbs extends Verb {
     }
 
     @Command(name = "confirm", description = "Says that a reader has handled all events up to POSITION.")
+    @Covers(Scope.GROUP)
     static final class Confirm extends OfReader {
         @Parameters(index = "1", paramLabel = "POSITION", description = "The position of the last handled event.")
         private long position;
@@ -125,6 +132,7 @@ final class ReaderVerbs extends Verb {
     @Command(
             name = "remove",
             description = "Removes a reader, and the events that only it needs. After the last one, no event is kept.")
+    @Covers(Scope.GROUP)
     static final class Remove extends OfReader {
         @Override
         void run(ClientMain client, JsonClient machine, String reader) {

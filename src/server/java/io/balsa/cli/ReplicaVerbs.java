@@ -4,26 +4,20 @@ import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.Administration;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
-import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.Verification;
 import io.balsa.client.delivery.Outcome;
-import io.balsa.model.ShardSet;
-import io.balsa.protocol.reply.ShardStatus;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
+import io.balsa.show.Covers;
 import io.balsa.show.ReplicaAnswers;
-import io.balsa.show.ShardViews;
 import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,13 +28,14 @@ final class ReplicaVerbs {
 
     @Command(
             name = "verify",
-            description = "Compares the states of all members at one index.",
+            description = "Compares the states of all members at one index, in every group or in that of --group.",
             footer = {
                 "",
                 "Exit code 0 if all that were compared agree, 9 if they differ or a member is suspended.",
                 "It is also 9 if a state machine has given no digest.",
                 "The answer names the members that were not compared."
             })
+    @Covers(Scope.CLUSTER)
     static final class Verify extends Verb {
         @Option(
                 names = "--wait",
@@ -51,61 +46,36 @@ final class ReplicaVerbs {
 
         @Override
         void run(ClientMain client) {
-            Set<ShardSet> sets = ConcurrentHashMap.newKeySet();
-            Verification result = awaitWork(client.cluster()
-                    .replicas()
-                    .telling(answers -> answers.forEach(node -> sets.addAll(node.shards())))
-                    .verify(wait));
+            Administration cluster = client.administration();
+            Verification result = awaitWork(
+                    client.namedGroup().isPresent() ? cluster.replicas().verify(wait) : cluster.verify(wait));
             client.print(ReplicaAnswers.verified(result));
             if (client.format() == Answer.Format.TEXT) {
                 ReplicaAnswers.notCompared(result).ifPresent(client.output()::remark);
             }
-            List<Failure> failures = new ArrayList<>(result.isSound() ? List.of() : List.of(found(result)));
-            try {
-                if (client.namedGroup().isEmpty() && !sets.isEmpty()) {
-                    verifyShards(client, failures);
-                }
-            } catch (Failure unknown) {
-                failures.add(unknown);
-            }
-            if (!failures.isEmpty()) {
-                throw Collections.max(
-                        failures, Comparator.comparing(failure -> failure.exitCode() == ClientExitCode.FOUND));
-            }
+            result.shards().forEach((shard, own) -> client.output()
+                    .remark(shard + ": "
+                            + (own.isSound() ? "its replicas agree" : found(own).getMessage())
+                            + ReplicaAnswers.notCompared(own)
+                                    .map(others -> "; " + others)
+                                    .orElse("")));
+            result.unverified().forEach(failure -> client.output().remark(failure.getMessage()));
+            requireSound(result);
         }
 
-        /** Verifies one shard after the other, so that a node digests only one at a time. */
-        private void verifyShards(ClientMain client, List<Failure> failures) {
-            ShardViews views =
-                    new ShardViews(client.cluster().nodes(), client.cluster().view());
-            for (ShardStatus shard : await(views.list()).shards()) {
-                try {
-                    client.output()
-                            .remark(shard.group() + ": "
-                                    + verify(views.replicas(
-                                            shard,
-                                            client.addresses()
-                                                    .config()
-                                                    .settings()
-                                                    .timeout())));
-                } catch (Failure failure) {
-                    String problem = shard.group() + ": " + failure.getMessage();
-                    client.output().remark(problem);
-                    failures.add(new Failure(
-                            failure.exitCode(), problem, ShardSet.adviceFor(shard.group(), failure.hint())));
-                }
-            }
-        }
-
-        private String verify(ReplicaAdmin shard) {
-            Verification result = awaitWork(shard.verify(wait));
-            if (!result.isSound()) {
+        /** A difference that was found goes before a shard that could not be compared. */
+        private static void requireSound(Verification result) {
+            if (!result.isGroupSound()) {
                 throw found(result);
             }
-            return "its replicas agree"
-                    + ReplicaAnswers.notCompared(result)
-                            .map(others -> "; " + others)
-                            .orElse("");
+            result.shards().forEach((shard, own) -> {
+                if (!own.isSound()) {
+                    throw found(own).in(shard);
+                }
+            });
+            if (!result.unverified().isEmpty()) {
+                throw failure(result.unverified().get(0)).withHint("client.sh diagnose examines all shards");
+            }
         }
 
         private static Failure found(Verification result) {
@@ -119,9 +89,10 @@ final class ReplicaVerbs {
             String problem = result.differing().isEmpty()
                     ? "a member is suspended"
                     : "the replicas differ in " + String.join(", ", result.differing());
-            String next = result.suspended().isEmpty()
-                    ? "client.sh diagnose says what to do; monitoring.md has the steps under \"Replicas differ\""
-                    : "client.sh refill " + result.suspended().get(0) + " replaces its state by the leader's";
+            Advice next = result.suspended().isEmpty()
+                    ? Advice.of("client.sh diagnose says what to do; monitoring.md has the steps under"
+                            + " \"Replicas differ\"")
+                    : Advice.run("refill " + result.suspended().get(0) + " replaces its state by the leader's");
             return new Failure(ClientExitCode.FOUND, problem, next);
         }
     }
@@ -129,6 +100,7 @@ final class ReplicaVerbs {
     @Command(
             name = "refill",
             description = "Replaces the state of a follower by the leader's, and ends its suspension.")
+    @Covers(Scope.GROUP)
     static final class Refill extends Verb {
         @Parameters(paramLabel = "ID", description = "The member. If it leads, transfer the leadership first.")
         private String id;
@@ -144,7 +116,7 @@ final class ReplicaVerbs {
         void run(ClientMain client) {
             String member =
                     LogVerbs.source(client.cluster().view(), Optional.of(id)).id();
-            long applied = awaitWork(client.cluster().replicas().refill(member, wait));
+            long applied = awaitWork(client.administration().replicas().refill(member, wait));
             client.print(ReplicaAnswers.refilled(member, applied));
         }
     }
@@ -153,6 +125,7 @@ final class ReplicaVerbs {
             name = "skip",
             description = "Makes all members skip the command that their state machine fails on.",
             footer = {"", "This cannot be undone. Look at the command first: client.sh log show --entry INDEX"})
+    @Covers(Scope.GROUP)
     static final class Skip extends Verb {
         @Parameters(paramLabel = "INDEX", description = "The index that the alarm poison-command names.")
         private long index;
@@ -169,7 +142,7 @@ final class ReplicaVerbs {
             if (index < 1) {
                 throw Failure.usage("INDEX must be 1 or more", "client.sh diagnose names the index of the command");
             }
-            long recorded = awaitWork(client.cluster().replicas().skip(index, wait));
+            long recorded = awaitWork(client.administration().replicas().skip(index, wait));
             client.print(ReplicaAnswers.skipped(index, recorded));
         }
     }

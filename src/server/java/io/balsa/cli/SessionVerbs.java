@@ -8,8 +8,11 @@ import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
 import io.balsa.protocol.SessionList;
 import io.balsa.show.Answer;
+import io.balsa.show.Covers;
 import io.balsa.show.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,7 @@ import picocli.CommandLine.Parameters;
 final class SessionVerbs {
 
     @Command(name = "open", description = "Opens a session and prints its id.")
+    @Covers(Scope.GROUP)
     static final class Open extends Verb {
         @Override
         void run(ClientMain client) {
@@ -41,6 +45,7 @@ final class SessionVerbs {
             name = "list",
             description = "Lists the open sessions, with the locks that each holds or waits for, and the keys that end"
                     + " with it.")
+    @Covers(Scope.SET)
     static final class ShowList extends Verb {
         @Override
         void run(ClientMain client) {
@@ -77,10 +82,11 @@ final class SessionVerbs {
         return new Failure(
                 ClientExitCode.OUTCOME_UNKNOWN,
                 "only the sessions " + closed + " are certainly closed: " + failure.getMessage(),
-                "client.sh session list shows the open sessions; closing one again is safe");
+                Advice.run("session list shows the open sessions; closing one again is safe"));
     }
 
     @Command(name = "close", description = "Ends sessions, releases what they hold, and discards their stored replies.")
+    @Covers(Scope.GROUP)
     static final class Close extends Verb {
         @Parameters(index = "0", paramLabel = "SESSION", description = "An id from session open or session list.")
         private long first;
@@ -93,7 +99,7 @@ final class SessionVerbs {
             List<Long> sessions = new ArrayList<>(more);
             sessions.add(0, first);
             if (sessions.stream().anyMatch(session -> session < 1)) {
-                throw Failure.usage("the session must be 1 or more", "client.sh session open gives one");
+                throw Failure.usage("the session must be 1 or more", Advice.run("session open gives one"));
             }
             close(client, sessions);
             client.print(Answer.of(Map.of("ok", true), "OK"));
@@ -129,7 +135,8 @@ final class SessionVerbs {
         /** @throws Failure when the options name no command of a session */
         void check() {
             if (pair != null && (pair.session < 1 || pair.sequence < 1)) {
-                throw Failure.usage("--session and --seq must be 1 or more", "client.sh session open gives a session");
+                throw Failure.usage(
+                        "--session and --seq must be 1 or more", Advice.run("session open gives a session"));
             }
         }
 

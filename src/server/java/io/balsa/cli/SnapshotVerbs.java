@@ -4,18 +4,19 @@ import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
 import io.balsa.protocol.reply.AdminReply.SnapshotInfo;
-import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.protocol.reply.AdminReply.Snapshots;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
+import io.balsa.show.Covers;
 import io.balsa.show.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,49 +29,32 @@ import picocli.CommandLine.Parameters;
 final class SnapshotVerbs {
 
     @Command(name = "trigger", description = "Makes every member that answers take a snapshot now.")
+    @Covers(Scope.SET)
     static final class Trigger extends Verb {
         @Option(names = "--node", paramLabel = "ID", description = "Only this member.")
         private Optional<String> node = Optional.empty();
 
         @Override
         void run(ClientMain client) {
-            Map<String, CompletionStage<SnapshotTaken>> asked = new LinkedHashMap<>();
-            for (ClusterView.Node member : answering(client.cluster().view(), node)) {
-                asked.put(member.id(), client.cluster().nodes().snapshot(member.address()));
-            }
             TextTable table = new TextTable("NODE", "INDEX", "TERM");
             record Taken(String node, long index, long term) {}
             List<Taken> taken = new ArrayList<>();
-            asked.forEach((id, stage) -> {
-                SnapshotTaken snapshot = asked.size() == 1
-                        ? answerOf(id, stage)
-                        : afterChange(
-                                () -> answerOf(id, stage),
-                                failure -> unknown(failure.getMessage() + "; the other members were asked too"));
+            await(client.administration().snapshot(node)).forEach((id, snapshot) -> {
+                snapshot.refusal().ifPresent(why -> {
+                    throw new Failure(
+                            ClientExitCode.OUTCOME_UNKNOWN,
+                            id + " took no snapshot: " + why + "; the other members were asked too",
+                            Advice.run("snapshot list shows the snapshots; repeating this is safe"));
+                });
                 table.row(id, snapshot.last().index(), snapshot.last().term());
                 taken.add(new Taken(id, snapshot.last().index(), snapshot.last().term()));
             });
             client.print(Answer.of(Map.of("snapshots", taken), table));
         }
-
-        private static SnapshotTaken answerOf(String id, CompletionStage<SnapshotTaken> stage) {
-            SnapshotTaken snapshot = duringChange(
-                    () -> await(stage), unknown(id + " has not confirmed its snapshot in time, and may still take it"));
-            snapshot.refusal().ifPresent(why -> {
-                throw Failure.unavailable(id + " took no snapshot: " + why);
-            });
-            return snapshot;
-        }
-
-        private static Failure unknown(String message) {
-            return new Failure(
-                    ClientExitCode.OUTCOME_UNKNOWN,
-                    message,
-                    "client.sh snapshot list shows the snapshots; repeating this with --timeout 60s is safe");
-        }
     }
 
     @Command(name = "list", description = "Lists the snapshots of every member that answers, the newest first.")
+    @Covers(Scope.SET)
     static final class ShowList extends Verb {
         private static final List<String> HEADINGS =
                 List.of("NODE", "INDEX", "TERM", "BYTES", "LOG FROM", "FILES", "FILE BYTES");
@@ -102,6 +86,7 @@ final class SnapshotVerbs {
     }
 
     @Command(name = "inspect", description = "Shows the details of one snapshot, by default of the leader.")
+    @Covers(Scope.GROUP)
     static final class Inspect extends Verb {
         @Parameters(
                 paramLabel = "INDEX",
@@ -130,11 +115,11 @@ final class SnapshotVerbs {
     private static Failure missing(String node, Snapshots found) {
         return found.snapshots().isEmpty()
                 ? new Failure(
-                        ClientExitCode.REFUSED, node + " has no snapshot yet", "client.sh snapshot trigger takes one")
+                        ClientExitCode.REFUSED, node + " has no snapshot yet", Advice.run("snapshot trigger takes one"))
                 : new Failure(
                         ClientExitCode.REFUSED,
                         node + " has no such snapshot",
-                        "client.sh snapshot list shows the snapshots");
+                        Advice.run("snapshot list shows the snapshots"));
     }
 
     private static Map<String, Object> fields(String node, SnapshotInfo snapshot, long firstIndex) {

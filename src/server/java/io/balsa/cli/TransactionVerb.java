@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.cli.KeyValueVerbs.AppliedCommand;
 import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
+import io.balsa.show.Covers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +27,7 @@ import picocli.CommandLine.Option;
             "The first = ends a key. Example:",
             "client.sh txn --if stock/apples=1 --if-absent sold --put sold=1 --delete stock/apples"
         })
+@Covers(Scope.GROUP)
 final class TransactionVerb extends Verb {
     @Option(names = "--if", paramLabel = "KEY=VALUE", description = "The key must have this value.")
     private List<String> equal = List.of();
@@ -82,7 +86,7 @@ final class TransactionVerb extends Verb {
 
     private static void check(int conditions, List<KvCommand> writes) {
         if (conditions + writes.size() == 0) {
-            throw Failure.usage("there is nothing to do", "client.sh txn --if KEY=VALUE --put KEY=VALUE");
+            throw Failure.usage("there is nothing to do", Advice.run("txn --if KEY=VALUE --put KEY=VALUE"));
         }
         if (Math.max(conditions, writes.size()) > KvCommand.Transaction.MAX_PARTS) {
             throw Failure.usage(

@@ -4,6 +4,9 @@ import io.balsa.cli.failure.Blocking.Interrupted;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvCommand;
+import io.balsa.model.Advice;
+import io.balsa.model.Scope;
+import io.balsa.show.Covers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -37,27 +40,29 @@ abstract class Verb implements Callable<Integer> {
         ClientMain client = (ClientMain) spec.root().userObject();
         client.requireSameCluster();
         client.findShard();
+        Scope scope = scope();
+        if (scope == Scope.SET && isEndless()) {
+            new ShardsLeftOut(client).remark();
+        }
         run(client);
+        if (scope == Scope.SET && !isEndless()) {
+            new ShardsLeftOut(client).remark();
+        }
         return exitCode();
+    }
+
+    Scope scope() {
+        return getClass().getAnnotation(Covers.class).value();
+    }
+
+    /** Whether the verb runs until it is interrupted, so that a remark after its answer would never be seen. */
+    boolean isEndless() {
+        return false;
     }
 
     /** Returns the exit code after {@link #run} has returned. */
     int exitCode() {
         return ClientExitCode.OK.code();
-    }
-
-    /**
-     * Runs the step that sends a change of the cluster.
-     *
-     * @param unknown is thrown when the node does not answer
-     */
-    static <T> T duringChange(Supplier<T> step, Failure unknown) {
-        try {
-            return step.get();
-        } catch (Failure failure) {
-            ClientExitCode code = failure.exitCode();
-            throw code == ClientExitCode.UNAVAILABLE || code == ClientExitCode.OUTCOME_UNKNOWN ? unknown : failure;
-        }
     }
 
     /**
@@ -182,7 +187,7 @@ abstract class Verb implements Callable<Integer> {
             InputStream input = client.input()
                     .orElseThrow(() -> Failure.usage(
                             client.hasOwnInput() ? "standard input is a terminal" : "standard input is this script",
-                            "client.sh put KEY --stdin < FILE"));
+                            Advice.run("put KEY --stdin < FILE")));
             try {
                 return checked(client, input.readNBytes(client.cluster().maxCommandBytes() + 1));
             } catch (IOException e) {
@@ -214,7 +219,7 @@ abstract class Verb implements Callable<Integer> {
         if (typed.indexOf('\ufffd') >= 0) {
             throw Failure.usage(
                     "the argument is not valid UTF-8",
-                    "give the value on standard input: client.sh put KEY --stdin < FILE");
+                    Advice.of("give the value on standard input: ", "put KEY --stdin < FILE"));
         }
         return typed.getBytes(StandardCharsets.UTF_8);
     }

@@ -6,6 +6,8 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.BackupTools;
 import io.balsa.cli.offline.Recover;
 import io.balsa.measure.ProgramInfo;
+import io.balsa.model.Scope;
+import io.balsa.show.Covers;
 import io.balsa.show.Output;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -79,6 +81,7 @@ final class Verbs {
             name = "completion",
             description = "Prints a script that makes a shell complete verbs and options with Tab.",
             footer = {"", "In bash: source <(bin/client.sh completion bash); in zsh: the same with zsh."})
+    @Covers(Scope.NODE)
     static final class Completion extends Verb {
         @Parameters(paramLabel = "SHELL", description = "One of: ${COMPLETION-CANDIDATES}.")
         private Shell shell;
@@ -188,8 +191,8 @@ final class Verbs {
 
     /** Prints why a verb failed and what to try next, in exactly two lines. Returns the exit code. */
     static int report(ClientMain client, Failure failure) {
-        client.output().remark("error: " + client.advice(oneLine(failure.getMessage())));
-        client.output().remark("hint: " + client.advice(oneLine(failure.hint())));
+        client.output().remark("error: " + oneLine(failure.getMessage()));
+        client.output().remark("hint: " + oneLine(client.advice(failure.hint())));
         return failure.exitCode().code();
     }
 

@@ -9,7 +9,9 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.Scope;
 import io.balsa.show.ChangeLine;
+import io.balsa.show.Covers;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Parameters;
                     + " present value. The nodes remember the newest changes only: after a long interruption or a"
                     + " restore, a line with gap says that changes are missing, and the present values follow."
         })
+@Covers(Scope.SET)
 final class WatchVerb extends Verb {
     /** How long a node waits for a change before the client asks again. */
     static final Duration WAIT = Duration.ofSeconds(30);
@@ -142,5 +145,10 @@ final class WatchVerb extends Verb {
         }
         generation = page.generation();
         return page;
+    }
+
+    @Override
+    boolean isEndless() {
+        return true;
     }
 }

@@ -11,9 +11,10 @@
  * <ol>
  *   <li>Write a subclass of {@code Verb} with picocli's {@code @Command} beside the verbs of its subject, for example
  *       in {@code ClusterVerbs}. A verb for the data folder of a stopped node extends {@code OfflineVerb} instead.
- *   <li>Add the class to {@code Verbs.VERBS}, or to the {@code subcommands} of its group.
- *   <li>A new request to a node is an {@code AdminQuestion}, which the verb passes to {@code NodeAdmin#ask}, within
- *       {@code Verb#duringChange} if it changes something. Add any other request to {@code Cluster},
+ *   <li>Add the class to {@code Verbs.VERBS}, or to the {@code subcommands} of its group. Declare its scope with
+ *       {@code @Covers}.
+ *   <li>A new request to a node is an {@code AdminQuestion}, which {@code client.Administration} sends; the verb only
+ *       parses and prints. Add any other request to {@code Cluster},
  *       {@code RemoteCluster} and the tests' {@code InMemoryCluster}.
  *   <li>Run {@code CliPageTest}: it prints the commands that update the page {@code cli.md} and the list of words that
  *       scripts may use.

@@ -15,6 +15,7 @@ import io.balsa.http.api.LockRoutes;
 import io.balsa.http.api.MachineRoutes;
 import io.balsa.http.api.PrefixRoutes;
 import io.balsa.http.api.ReaderRoutes;
+import io.balsa.http.api.ShardRoutes;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
@@ -27,14 +28,12 @@ import io.balsa.http.monitoring.NodeMeters;
 import io.balsa.http.socket.ConnectionTable;
 import io.balsa.http.tunnel.TunnelRoutes;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.model.Scope;
 import io.balsa.model.ShardSet;
-import io.balsa.shard.ShardMap;
 import io.balsa.shard.ShardHealth;
-import io.balsa.show.ShardTable;
 import io.balsa.tls.CredentialFiles;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Puts the routes of all subjects together, with the limits that they share. */
@@ -79,8 +78,9 @@ final class AllRoutes {
                 tunnels.routes(
                         main, settings.group(), () -> setup.view().leader().isPresent()),
                 events(setup),
-                shardList()));
-        return Stream.concat(ordinary, probes(setup, main, connections)).toList();
+                new ShardRoutes(main, setup.shards()).routes()));
+        return Stream.concat(ordinary.map(route -> naming(settings.group(), route)), probes(setup, main, connections))
+                .toList();
     }
 
     /** Returns the routes of a shard, with new clients. The shard need not run on this node. */
@@ -88,10 +88,12 @@ final class AllRoutes {
         Gateway gateway = main.ofShard(set, group);
         return limited(Stream.of(
                         ofAnyGroup(
-                                gateway, setup.shards().declared().machines().get(set).isKeyValues()),
+                                gateway,
+                                setup.shards().declared().machines().get(set).isKeyValues()),
                         tunnels.routes(gateway, group, () -> setup.shards()
                                 .leaderOf(group)
                                 .isPresent())))
+                .map(route -> naming(group, route))
                 .toList();
     }
 
@@ -104,21 +106,19 @@ final class AllRoutes {
                         new LockRoutes(gateway, waiting).routes(),
                         new ClusterRoutes(gateway, setup.config().actorSystemConfig()).routes(),
                         new DiagnosisRoutes(gateway).routes(),
-                        new AdminRoutes(gateway, setup.config().client().timeout()).routes(),
+                        new AdminRoutes(gateway).routes(),
                         new BackupRoutes(gateway).routes())
                 .flatMap(List::stream)
                 .toList();
     }
 
-    private List<Route> shardList() {
-        Route.Handler list = routed -> {
-            ShardMap map = setup.shards().map();
-            return CompletableFuture.completedFuture(
-                    Responses.json(ShardTable.of(map.list(0, map.sharding())).json()));
-        };
-        return setup.shards().declared().sets().isEmpty()
-                ? List.of()
-                : List.of(Route.get("/api/v1/shards", list).ignoringParameters());
+    /** With shards, the answer of one group says which that is, so that it cannot pass for the whole cluster. */
+    private Route naming(String group, Route route) {
+        boolean isOfOneGroup = route.scope() == Scope.GROUP || route.scope() == Scope.SET;
+        return isOfOneGroup && !setup.shards().declared().machines().isEmpty()
+                ? route.withHandler(routed ->
+                        route.handler().answer(routed).thenApply(answer -> Responses.with(answer, "Raft-Group", group)))
+                : route;
     }
 
     private Stream<Route> limited(Stream<List<Route>> routes) {

@@ -30,7 +30,19 @@ final class GroupRoutes {
     private final Map<String, Group> shards = new ConcurrentHashMap<>();
 
     /** The routes of a group, and what its answers say about it. */
-    record Group(RouteTable table, Supplier<Optional<NodeId>> leader, LongSupplier generation) {}
+    record Group(
+            String name,
+            boolean isShard,
+            RouteTable table,
+            Supplier<Optional<NodeId>> leader,
+            LongSupplier generation) {
+        /** A path that a problem advises would otherwise lead to the main group. */
+        HttpProblem naming(HttpProblem problem) {
+            return isShard
+                    ? problem.adding(" (in the shard " + name + ", whose paths begin with /groups/" + name + ")")
+                    : problem;
+        }
+    }
 
     /** A request's group, and its path within that.
      * @param problem why the request names no group; it then has no route either */
@@ -39,7 +51,12 @@ final class GroupRoutes {
     GroupRoutes(HttpServer.Setup setup, AllRoutes all) {
         this.setup = setup;
         this.all = all;
-        this.main = new Group(new RouteTable(all.ofMain()), setup.view()::leader, setup.view()::generation);
+        this.main = new Group(
+                setup.config().settings().group(),
+                false,
+                new RouteTable(all.ofMain()),
+                setup.view()::leader,
+                setup.view()::generation);
         setup.shards().declared().sets().forEach(set -> set.groups().forEach(group -> setOfGroup.put(group, set)));
     }
 
@@ -93,6 +110,8 @@ final class GroupRoutes {
         return shards.computeIfAbsent(
                 name,
                 group -> new Group(
+                        group,
+                        true,
                         new RouteTable(all.ofShard(setOfGroup.get(group), group)),
                         () -> setup.shards().leaderOf(group),
                         () -> setup.shards().generationOf(group)));

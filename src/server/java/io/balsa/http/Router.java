@@ -78,10 +78,11 @@ final class Router {
         String template = ofPath.isEmpty() ? UNKNOWN_PATH : inMetrics(ofPath.get(0), request);
         List<Route> offered = target.path().equals(WHOLE_SERVER) ? group.table().all() : ofPath;
         return answer(request, target, ofPath).handle((response, failure) -> {
-            Optional<HttpProblem> problem = Optional.ofNullable(failure).map(HttpProblem::of);
+            Optional<HttpProblem> problem =
+                    Optional.ofNullable(failure).map(HttpProblem::of).map(group::naming);
             String outcome = problem.map(known -> known.type().code()).orElse("ok");
             Duration took = Duration.ofNanos(System.nanoTime() - begin);
-            setup.listener().meters().answered(request.method().value(), template, outcome, took);
+            setup.listener().meters().answered(group.name(), request.method().value(), template, outcome, took);
             HttpResponse answer = problem.map(
                             known -> problemResponse(request, known, failure, allowed(offered), group))
                     .orElseGet(
@@ -124,7 +125,9 @@ final class Router {
             Map<String, String> words = target.group().table().words(route, path);
             RoutedRequest routed = new RoutedRequest(
                     request, words, system, setup.config().http().limits());
-            return route.isForAdministrators() ? answerAudited(routed, route, sender) : answer(routed, route);
+            return route.isForAdministrators()
+                    ? answerAudited(routed, route, sender, target.group())
+                    : answer(routed, route);
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }
@@ -168,7 +171,7 @@ final class Router {
      * of the record.
      */
     private CompletionStage<HttpResponse> answerAudited(
-            RoutedRequest routed, Route route, Optional<CertificateIdentity> who) {
+            RoutedRequest routed, Route route, Optional<CertificateIdentity> who, GroupRoutes.Group group) {
         HttpRequest request = routed.request();
         audit.obstacle().ifPresent(obstacle -> {
             routed.discardBody();
@@ -179,7 +182,7 @@ final class Router {
         return body.thenCompose(bytes -> answerWhole(routed, bytes, route).handle((response, failure) -> {
             String outcome =
                     failure == null ? "ok" : HttpProblem.of(failure).type().code();
-            audit.done(who, target(request), bytes, outcome);
+            audit.done(who, target(request) + (group.isShard() ? " in " + group.name() : ""), bytes, outcome);
             if (failure != null) {
                 throw new CompletionException(failure);
             }

@@ -1,7 +1,9 @@
 package io.balsa.show;
 
 import io.balsa.InternalApi;
+import io.balsa.client.GroupAnswers;
 import io.balsa.client.Survey;
+import io.balsa.model.Advice;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
@@ -384,5 +386,22 @@ public record ClusterView(
         boolean atLeast = one.last().isAtLeastAsUpToDateAs(other.last());
         boolean atMost = other.last().isAtLeastAsUpToDateAs(one.last());
         return Boolean.compare(atLeast, atMost);
+    }
+
+    /** Returns the view for the answers that the {@link io.balsa.client.Administration} has got. */
+    public static ClusterView from(GroupAnswers answers) {
+        return of(Map.of(), answers.byAddress());
+    }
+
+    /** The reverse of {@link #from}. */
+    public GroupAnswers answers() {
+        Map<String, Status> byAddress = new TreeMap<>();
+        answering().forEach(node -> byAddress.put(node.address(), node.status().orElseThrow()));
+        return new GroupAnswers(byAddress);
+    }
+
+    /** Returns the command line that runs a verb in this group. */
+    public String command(String verb) {
+        return Advice.command(group, verb);
     }
 }

@@ -18,6 +18,11 @@ public interface Console {
     /** The file given with {@code --config}. */
     Optional<Path> configuration();
 
+    /** Returns the group that the command line names. */
+    default Optional<String> chosenGroup() {
+        return Optional.empty();
+    }
+
     default void print(Answer answer) {
         output().print(answer, format());
     }

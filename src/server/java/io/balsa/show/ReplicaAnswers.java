@@ -1,10 +1,12 @@
 package io.balsa.show;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
 import io.balsa.client.Verification;
 import io.balsa.protocol.reply.Digests;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,15 +34,24 @@ public final class ReplicaAnswers {
         }
     }
 
+    private record Report(
+            boolean ok,
+            long index,
+            Optional<Long> agreedIndex,
+            List<Machine> machines,
+            List<String> suspended,
+            Map<String, String> notCompared,
+            Map<String, List<String>> leftOut,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Report> shards,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unverified) {}
+
     public static Answer verified(Verification result) {
-        record Report(
-                boolean ok,
-                long index,
-                Optional<Long> agreedIndex,
-                List<Machine> machines,
-                List<String> suspended,
-                Map<String, String> notCompared,
-                Map<String, List<String>> leftOut) {}
+        Report json = report(result);
+        return Answer.of(json, title(result, json.agreedIndex()), table(json.machines(), result))
+                .followedBy(remarks(result));
+    }
+
+    private static Report report(Verification result) {
         List<Machine> machines = Stream.concat(
                         result.leftOut().keySet().stream(),
                         result.digests().values().stream()
@@ -50,16 +61,18 @@ public final class ReplicaAnswers {
                 .sorted()
                 .map(name -> machine(name, result))
                 .toList();
-        Optional<Long> agreed = Optional.of(result.agreedIndex()).filter(index -> index > 0);
-        Report json = new Report(
+        Map<String, Report> shards = new LinkedHashMap<>();
+        result.shards().forEach((group, own) -> shards.put(group, report(own)));
+        return new Report(
                 result.isSound(),
                 result.index(),
-                agreed,
+                Optional.of(result.agreedIndex()).filter(index -> index > 0),
                 machines,
                 result.suspended(),
                 omitted(result),
-                result.leftOut());
-        return Answer.of(json, title(result, agreed), table(machines, result)).followedBy(remarks(result));
+                result.leftOut(),
+                shards,
+                result.unverified().stream().map(Throwable::getMessage).toList());
     }
 
     private static Machine machine(String name, Verification result) {
@@ -79,7 +92,7 @@ public final class ReplicaAnswers {
         String agreement = result.leftOut().isEmpty() ? "agree" : "were not compared in all machines";
         String verdict = compared + " of " + (compared + result.omitted().size()) + " replicas compared at index "
                 + result.index() + ": they " + (result.differing().isEmpty() ? agreement : "differ");
-        return result.isSound()
+        return result.isGroupSound()
                 ? verdict
                 : verdict
                         + agreed.map(index -> "; all last agreed at index " + index)

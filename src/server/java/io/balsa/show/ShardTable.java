@@ -26,7 +26,12 @@ public final class ShardTable {
                     shard.leader().isEmpty()
                             ? null
                             : String.format(Locale.ROOT, "%.1f MiB", shard.usedBytes() / MEBIBYTE),
-                    isSettled(shard) ? null : shard.state() + ": " + move(shard));
+                    isSettled(shard)
+                            ? null
+                            : shard.state() + ": " + move(shard)
+                                    + shard.obstacle()
+                                            .map(reason -> ", but " + reason)
+                                            .orElse(""));
         }
         String title = list.shards().size() + " shards, " + unsettled(list).size() + " to move"
                 + (list.drained().isEmpty() ? "" : ", drained: " + String.join(",", list.drained()));

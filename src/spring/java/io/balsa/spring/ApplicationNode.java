@@ -9,6 +9,7 @@ import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
 import io.balsa.monitor.Health;
 import io.balsa.monitor.RaftEventCounts;
+import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.shard.LocalShards;
@@ -250,6 +251,10 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         Future<?> unused = TimerThread.after(BETWEEN_HAND_OVERS, this::handOver);
         if (raft.isLeader()) {
             CompletionStage<?> unusedAnswer = nodes().transfer(config.settings().address(), Optional.empty());
+        }
+        for (ShardReport led : shards().led()) {
+            CompletionStage<?> unusedAnswer =
+                    nodes().ofShard(led.group()).transfer(config.settings().address(), Optional.empty());
         }
     }
 

@@ -108,6 +108,9 @@ final class ClientProcess {
 
     private Cluster open(ClusterAddresses given) {
         this.clusterAddresses = given;
+        if (cluster instanceof InMemoryCluster inMemory) {
+            inMemory.useTimeout(timeout());
+        }
         return cluster;
     }
 }

@@ -3,10 +3,11 @@ package io.balsa.cli;
 import io.balsa.Applied;
 import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.Administration;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
+import io.balsa.client.GroupAccess;
 import io.balsa.client.NodeAdmin;
-import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.ScriptedMembers;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Freshness;
@@ -20,7 +21,10 @@ import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
@@ -45,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A cluster without a network: the real key-value state machine and a log. Every command is committed at once, in term
@@ -81,6 +86,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     private final Map<String, Applied> answered = new HashMap<>();
     private final Queue<Runnable> events = new ArrayDeque<>();
     private final ScriptedMembers scripted = new ScriptedMembers();
+    private Duration timeout = Duration.ZERO;
     private Optional<RuntimeException> disturbance = Optional.empty();
     private RuntimeException failure;
     private RuntimeException commandFailure;
@@ -293,7 +299,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
         return this;
     }
 
-    /** The members that answer the requests of {@link #replicas}. */
+    /** The members that answer the requests about replicas. */
     ScriptedMembers scripted() {
         return scripted;
     }
@@ -304,8 +310,35 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     }
 
     @Override
-    public ReplicaAdmin replicas() {
-        return new ReplicaAdmin(scripted, Duration.ZERO);
+    public Administration administration() {
+        return new Administration(new GroupAccess(this, this::survey, scripted.hasSurveys() ? Duration.ZERO : timeout));
+    }
+
+    private CompletionStage<Map<String, Status>> survey() {
+        if (scripted.hasSurveys()) {
+            return scripted.survey().thenApply(all -> all.stream()
+                    .collect(Collectors.toMap(status -> status.node().replace('n', 'a'), status -> status)));
+        }
+        return failure != null ? answer(Map.of()) : answer(view().answers().byAddress());
+    }
+
+    @Override
+    public <T extends AdminReply> CompletionStage<T> ask(String address, AdminQuestion question, Class<T> kind) {
+        return scripted.ask(address, question).thenApply(kind::cast);
+    }
+
+    @Override
+    public List<ShardSet> shardSets() {
+        return List.of();
+    }
+
+    @Override
+    public boolean mayHaveKeys(ShardSet set) {
+        return true;
+    }
+
+    void useTimeout(Duration limit) {
+        timeout = limit;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.balsa.it.fixture.Timeouts;
 import io.balsa.show.Output;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,6 +28,13 @@ public final class InProcessClient {
     /** Does the same with variables, and with an output that another thread can read meanwhile. */
     public static Ended run(Path home, Map<String, String> variables, ByteArrayOutputStream out, String... line) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int code = runInto(out, err, home, variables, line);
+        return new Ended(code, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Runs one line with these outputs, and returns its exit code. */
+    public static int runInto(
+            OutputStream out, OutputStream err, Path home, Map<String, String> variables, String... line) {
         Map<String, String> environment = new HashMap<>(Timeouts.variables());
         environment.putAll(variables);
         TerminalContext terminalContext = new TerminalContext(
@@ -37,8 +45,7 @@ public final class InProcessClient {
                 Optional.of(home),
                 RemoteCluster::new);
         try (ClientMain client = ClientMain.of(terminalContext)) {
-            int code = Verbs.execute(client, line);
-            return new Ended(code, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+            return Verbs.execute(client, line);
         }
     }
 }

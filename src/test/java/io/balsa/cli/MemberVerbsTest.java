@@ -121,7 +121,7 @@ final class MemberVerbsTest {
         "NOT_READY, 3",
         "UNDER_WAY, 3",
         "NO_ROOM, 3",
-        "NOT_A_MEMBER, 2",
+        "NOT_A_MEMBER, 4",
         "TAKEN, 7",
         "SENSELESS, 7",
         "NO_QUORUM, 7",

@@ -91,14 +91,14 @@ final class AdminTest {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(OutcomeUnknownException.class)
-                .withMessageContaining("Start n3");
+                .withMessageContaining("start n3");
     }
 
     @ParameterizedTest
     @CsvSource({
         "NOT_LEADER, OutcomeUnknownException",
         "LEADERSHIP_LOST, OutcomeUnknownException",
-        "NOT_CAUGHT_UP, OutcomeUnknownException",
+        "NOT_CAUGHT_UP, UnavailableException",
         "UNDER_WAY, UnavailableException",
         "NO_QUORUM, UnavailableException",
         "NOT_A_MEMBER, RefusedException",

@@ -45,6 +45,10 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
         return this;
     }
 
+    public boolean hasSurveys() {
+        return !surveys.isEmpty();
+    }
+
     public ScriptedMembers accept(long index) {
         answers.add(new Begun(1, index, Optional.empty(), ""));
         return this;

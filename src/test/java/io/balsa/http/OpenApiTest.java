@@ -64,6 +64,9 @@ final class OpenApiTest {
             route.inputs().headers().forEach(name -> read.add("header " + name));
 
             assertThat(read).as(route.template()).containsExactlyInAnyOrderElementsOf(described);
+            assertThat(operation.path("x-scope").asText())
+                    .as(route.template())
+                    .isEqualToIgnoringCase(route.scope().name());
             assertThat(route.inputs().body()).as(route.template()).isEqualTo(operation.has("requestBody"));
         }
     }

@@ -25,6 +25,9 @@ public final class RoutesPage {
 
             - **The role** of a route matters once [tokens or HTTPS](security.md#http) are on. The role `read` is
               checked only with `raft.http.protect-reads`.
+            - **The scope** matters with [shards](shards.md#scopes). Put `/groups/NAME` or `/shards/SET/KEY` before a
+              path to ask one group. Without such a prefix, a route of scope *group* or *set* covers only `main`, and
+              one of scope *cluster* covers all groups. The header `Raft-Group` names the one group that has answered.
             - **A duration** is a number with `ms`, `s`, `m`, `h` or `d`. Without a unit it is in seconds.
             - **The examples** begin with one node, which has a work queue as its machine `queue`. `$session` is the id
               from [`POST /api/v1/sessions`](#post-apiv1sessions). `$last` is the id of an event, and `$index` is from
@@ -42,6 +45,7 @@ public final class RoutesPage {
             new Section("Locks", "locks"),
             new Section("Readers of events", "readers"),
             new Section("Administration", "members|leader|snapshot|backup|verify|log"),
+            new Section("Shards", "shards"),
             new Section("Monitoring", "status|diagnosis|replication|config|history|events|alive|ready|health|metrics"),
             new Section("Other routes", ".*"));
 
@@ -79,12 +83,20 @@ public final class RoutesPage {
         String parameters =
                 operation.path("parameters").valueStream().map(this::parameter).collect(joining());
         return "\n### `%s %s`\n\n".formatted(route.method(), route.template())
-                + words(sentence(operation.get("summary")), sentence(operation.path("description")), role)
+                + words(
+                        sentence(operation.get("summary")),
+                        sentence(operation.path("description")),
+                        role,
+                        scope(operation))
                 + "\n"
                 + list("Parameters", parameters)
                 + list("Body", body(operation.path("requestBody")))
                 + list("Answers", answers(operation.get("responses")))
                 + examples.get(operation.get("operationId").asText());
+    }
+
+    private static String scope(JsonNode operation) {
+        return "Scope: " + operation.get("x-scope").asText() + (operation.has("servers") ? ", without a prefix." : ".");
     }
 
     private String parameter(JsonNode parameter) {

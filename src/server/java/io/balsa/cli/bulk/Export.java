@@ -140,12 +140,18 @@ public final class Export {
                     "this cluster is below format level 5, and cannot say which keys expire",
                     "upgrade all nodes; or give --without-expiries, and an import makes all keys stay for ever");
         }
-        return "{\"balsaExport\":" + VERSION + (knowsExpiries ? "" : ",\"knowsExpiries\":false") + ",\"entries\":[";
+        // Older clients ignore a header, and refuse any other new field.
+        String header = keys.shard()
+                .map(shard -> ",\"header\":{\"shard\":\"" + shard + "\"}")
+                .orElse("");
+        return "{\"balsaExport\":" + VERSION + header + (knowsExpiries ? "" : ",\"knowsExpiries\":false")
+                + ",\"entries\":[";
     }
 
     private void report() {
         String leftOut = ofSessions == 0 ? "" : "; left out " + Progress.keys(ofSessions) + " that a session holds";
-        output.remark("exported " + Progress.keys(progress.done()) + leftOut);
+        output.remark("exported " + Progress.keys(progress.done())
+                + keys.shard().map(shard -> " of " + shard).orElse("") + leftOut);
         if (progress.done() + ofSessions == 0 && prefix.length > 0) {
             output.remark("no key begins with " + Progress.quoted(prefix)
                     + "; the argument is a prefix without wildcards, and --file names a file");

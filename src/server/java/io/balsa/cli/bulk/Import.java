@@ -41,9 +41,15 @@ public final class Import {
      * @param prefix only keys that begin with it are imported
      * @param toPrefix takes the place of {@code prefix} in each key
      * @param leases empty to refuse an input that has a key with a lease
+     * @param otherGroup whether the export of a shard may go into another group
      */
     public record Options(
-            byte[] prefix, Optional<byte[]> toPrefix, Optional<Leases> leases, Conflicts conflicts, boolean dryRun) {}
+            byte[] prefix,
+            Optional<byte[]> toPrefix,
+            Optional<Leases> leases,
+            Conflicts conflicts,
+            boolean dryRun,
+            boolean otherGroup) {}
 
     public Import(RemoteKeys keys, Console console, Options options) {
         this.keys = keys;
@@ -67,7 +73,10 @@ public final class Import {
     public Answer run(String name, InputStream in) {
         try (SortedFile pairs = new SortedFile(SortedFile.BUFFER_BYTES)) {
             JsonInput input = new JsonInput(name, in);
-            compare(pairs, new Selection(input, options, keys.maxCommandBytes(), pairs, console.output()).read());
+            Selection selection = new Selection(input, options, keys.maxCommandBytes(), pairs, console.output());
+            long selected = selection.read();
+            selection.requireOrigin(keys.shard());
+            compare(pairs, selected);
             if (!options.dryRun()) {
                 requireNoConflict();
                 write(pairs);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.cli.failure.Failure;
 import io.balsa.kv.KvReply.Listed;
+import io.balsa.model.ShardSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +39,9 @@ final class PairReader {
     private long withValue;
     private boolean inFirstDocument;
     private boolean knowsExpiries = true;
+
+    /** At most two, which is enough to know that they differ. */
+    private final Set<String> shards = new TreeSet<>();
 
     /** Whether the last document says that there are more pairs. */
     private boolean isPartial;
@@ -159,13 +164,31 @@ final class PairReader {
                 isPartial = !parser.hasToken(JsonToken.VALUE_NULL) && !parser.hasToken(JsonToken.VALUE_FALSE);
             case "knowsExpiries" -> knowsExpiries &= parser.hasToken(JsonToken.VALUE_TRUE);
             case "consistency" -> knowsExpiries = false; // only the verb scan writes it
-            case "header", "count", "index" -> {} // these say nothing about the pairs
+            case "header" -> readHeader();
+            case "count", "index" -> {} // these say nothing about the pairs
             default ->
                 throw mistake(
                         "the field " + quoted(field) + " is not known here",
                         JsonInput.FORMATS
                                 + "; pairs of your own go into {\"entries\":[{\"key\":\"k\",\"value\":\"v\"}]}");
         }
+    }
+
+    /** The header of an export names its shard. That of etcd says nothing about the pairs. */
+    private void readHeader() throws IOException {
+        boolean isObject = parser.hasToken(JsonToken.START_OBJECT);
+        while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
+            boolean isShard = parser.currentName().equals("shard");
+            if (parser.nextToken() == JsonToken.VALUE_STRING && isShard && shards.size() < 2) {
+                Optional.of(parser.getText()).filter(ShardSet::mayBeShard).ifPresent(shards::add);
+            }
+            parser.skipChildren();
+        }
+    }
+
+    /** Returns shards that the input was exported from, once it is read. */
+    Set<String> shards() {
+        return shards;
     }
 
     private void requireVersion() throws IOException {

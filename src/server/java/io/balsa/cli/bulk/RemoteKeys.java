@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import java.util.Optional;
 
 /** The key-value store of a cluster. When a request fails, a method throws what the command line reports. */
 @InternalApi
@@ -30,4 +31,7 @@ public interface RemoteKeys {
 
     /** Returns {@code raft.max-command-size}, as this client has it. */
     int maxCommandBytes();
+
+    /** Returns the shard that has these keys; empty for the main group. */
+    Optional<String> shard();
 }

@@ -103,4 +103,17 @@ final class Selection {
                 .put(key, options.prefix().length, rest)
                 .array();
     }
+
+    /** Checks after {@link #read} that the keys of a shard stay where their routing keys lead. */
+    void requireOrigin(Optional<String> target) {
+        reader.shards().stream()
+                .filter(origin -> !options.otherGroup() && !target.equals(Optional.of(origin)))
+                .forEach(origin -> {
+                    throw new Failure(
+                            ClientExitCode.UNSAFE,
+                            "this is an export of " + origin + ", and its routing keys may not lead to "
+                                    + target.orElse("the main group") + "; nothing was imported",
+                            "import it with --group " + origin + ", or add --other-group");
+                });
+    }
 }

@@ -3,14 +3,16 @@ package io.balsa.cli.cluster;
 import io.balsa.Applied;
 import io.balsa.InternalApi;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.Administration;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
-import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
+import io.balsa.model.ShardSet;
 import io.balsa.show.ClusterView;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -76,8 +78,14 @@ public interface Cluster extends AutoCloseable {
     /** Returns the requests to single members. */
     NodeAdmin nodes();
 
-    /** Returns the requests that verify and repair replicas. They also wait as long as their caller says. */
-    ReplicaAdmin replicas();
+    /** Returns the requests that change and verify the cluster. Some wait as long as their caller says. */
+    Administration administration();
+
+    /** Returns the sets of shards that the first member to answer knows. */
+    List<ShardSet> shardSets();
+
+    /** Returns false if the state machine of a set is known not to be the key-value store. */
+    boolean mayHaveKeys(ShardSet set);
 
     /** Passes committed entries to the subscriber as they arrive; completes when this cluster is closed. */
     CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber);

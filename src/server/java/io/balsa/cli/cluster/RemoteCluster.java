@@ -6,11 +6,12 @@ import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.cli.failure.Blocking;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.Administration;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
+import io.balsa.client.GroupAnswers;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
-import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
@@ -21,10 +22,11 @@ import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
 import io.balsa.model.HostName;
 import io.balsa.model.PeerAddress;
-import io.balsa.startup.NetworkSettings;
+import io.balsa.model.ShardSet;
 import io.balsa.platform.lookup.Addresses;
 import io.balsa.show.ClusterView;
 import io.balsa.show.diagnosis.PortCheck;
+import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
 import java.io.IOException;
@@ -85,22 +87,25 @@ public final class RemoteCluster implements Cluster {
         return connection().await(query, wait);
     }
 
-    /** Asks for a key that nobody has written. A program's own machine may wrap the store, so only its answer tells. */
     @Override
     public void requireKeyValues() {
-        if (!hasKeyValues) {
-            byte[] key = new byte[UNUSED_KEY_BYTES];
-            ThreadLocalRandom.current().nextBytes(key);
-            hasKeyValues = Blocking.await(query(new KvQuery.Get(key).encode(), Freshness.of(Consistency.STALE))
-                    .thenApply(reply -> reply.length == 1 && isNotFound(reply))
-                    .exceptionallyCompose(failure -> failure.getCause() instanceof RefusedException refused
-                                    && refused.refusal() == Outcome.Refusal.FAILED_QUERY
-                            ? CompletableFuture.completedFuture(false)
-                            : CompletableFuture.failedFuture(failure)));
-        }
-        if (!hasKeyValues) {
+        if (!hasKeyValues && !Blocking.await(isKeyValues(connection()))) {
             throw Failure.otherMachine("the main machine of this cluster is not the key-value store; nothing was done");
         }
+        hasKeyValues = true;
+    }
+
+    /** Asks for a key that nobody has written. A program's own machine may wrap the store, so only its answer tells. */
+    private static CompletionStage<Boolean> isKeyValues(Connection group) {
+        byte[] key = new byte[UNUSED_KEY_BYTES];
+        ThreadLocalRandom.current().nextBytes(key);
+        return group.read(new KvQuery.Get(key).encode(), Freshness.of(Consistency.STALE))
+                .thenApply(Applied::reply)
+                .thenApply(reply -> reply.length == 1 && isNotFound(reply))
+                .exceptionallyCompose(failure -> failure.getCause() instanceof RefusedException refused
+                                && refused.refusal() == Outcome.Refusal.FAILED_QUERY
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static boolean isNotFound(byte[] reply) {
@@ -152,8 +157,23 @@ public final class RemoteCluster implements Cluster {
     }
 
     @Override
-    public ReplicaAdmin replicas() {
-        return connection().admin().replicas();
+    public Administration administration() {
+        return connection().admin().administration();
+    }
+
+    @Override
+    public List<ShardSet> shardSets() {
+        return new GroupAnswers(Blocking.await(
+                        connection().runtime().survey(new Survey.Timeouts(Duration.ZERO, Duration.ZERO))))
+                .shardSets();
+    }
+
+    @Override
+    public boolean mayHaveKeys(ShardSet set) {
+        return Blocking.await(connection()
+                .shards(set.name())
+                .thenCompose(shards -> isKeyValues(shards.all().get(0).connection()))
+                .exceptionally(silent -> true));
     }
 
     @Override

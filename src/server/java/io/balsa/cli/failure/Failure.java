@@ -2,10 +2,12 @@ package io.balsa.cli.failure;
 
 import com.typesafe.config.ConfigException;
 import io.balsa.InternalApi;
+import io.balsa.client.AdminFailure;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.config.BadConfigException;
+import io.balsa.model.Advice;
 import io.balsa.show.Output;
 import io.balsa.show.machine.MachineRefusal;
 import java.util.Objects;
@@ -15,13 +17,18 @@ import java.util.stream.Collectors;
 @InternalApi
 public final class Failure extends RuntimeException {
     private final ClientExitCode exitCode;
-    private final String hint;
+    private final Advice hint;
 
     /**
      * @param message one line, without a full stop
      * @param hint the next command to try, or the next thing to look at
      */
     public Failure(ClientExitCode exitCode, String message, String hint) {
+        this(exitCode, message, Advice.of(hint));
+    }
+
+    /** Creates a failure whose hint has commands for the group that the verb has asked. */
+    public Failure(ClientExitCode exitCode, String message, Advice hint) {
         super(Objects.requireNonNull(message), null, false, false);
         this.exitCode = exitCode;
         this.hint = Objects.requireNonNull(hint);
@@ -31,16 +38,20 @@ public final class Failure extends RuntimeException {
         return new Failure(ClientExitCode.USAGE, message, hint);
     }
 
+    public static Failure usage(String message, Advice hint) {
+        return new Failure(ClientExitCode.USAGE, message, hint);
+    }
+
     /** Returns the failure for a node that was named and is not a member. */
     public static Failure notAMember(String id) {
-        return usage(id + " is not a member", "client.sh member list shows the members");
+        return usage(id + " is not a member", Advice.run("member list shows the members"));
     }
 
     public static Failure unavailable(String message) {
         return new Failure(
                 ClientExitCode.UNAVAILABLE,
                 message,
-                "client.sh status shows which nodes answer; bin/node.sh starts a node; --timeout 30s waits longer");
+                Advice.run("status shows which nodes answer; bin/node.sh starts a node; --timeout 30s waits longer"));
     }
 
     /** Turns an exception of the client into an exit code, a message and a hint. */
@@ -50,6 +61,9 @@ public final class Failure extends RuntimeException {
         }
         if (cause instanceof RefusedException refused) {
             return of(refused);
+        }
+        if (cause instanceof AdminFailure failure) {
+            return of(failure);
         }
         if (cause instanceof MachineRefusal refusal) {
             return of(refusal);
@@ -61,8 +75,8 @@ public final class Failure extends RuntimeException {
             return new Failure(
                     ClientExitCode.OUTCOME_UNKNOWN,
                     cause.getMessage(),
-                    "client.sh log show tells whether it was applied; repeating is safe with the same --session and"
-                            + " --seq");
+                    Advice.run("log show tells whether it was applied; repeating is safe with the same --session and"
+                            + " --seq"));
         }
         return ofThisProcess(cause);
     }
@@ -99,18 +113,18 @@ public final class Failure extends RuntimeException {
         String message = refused.getMessage();
         return switch (refused.refusal()) {
             case SESSION_EXPIRED ->
-                new Failure(ClientExitCode.REFUSED, message, "client.sh session open gives a new one");
+                new Failure(ClientExitCode.REFUSED, message, Advice.run("session open gives a new one"));
             case SETTLED -> new Failure(ClientExitCode.REFUSED, message, "use a new --seq for a new command");
             case BEYOND_WINDOW ->
                 new Failure(
                         ClientExitCode.REFUSED,
                         message,
-                        "client.sh session open gives a new one; --seq can be at most raft.session.window, 8192");
+                        Advice.run("session open gives a new one; --seq can be at most raft.session.window, 8192"));
             case TOO_LARGE -> usage(message, "raise raft.max-command-size on all nodes, or send less");
             case FAILED_QUERY ->
                 new Failure(ClientExitCode.REFUSED, message, "the log of the node that answered says why");
             case UNSUPPORTED -> usage(message, "client.sh --help lists what this version offers");
-            case OUT_OF_RANGE -> new Failure(ClientExitCode.REFUSED, message, "client.sh log show lists the entries");
+            case OUT_OF_RANGE -> new Failure(ClientExitCode.REFUSED, message, Advice.run("log show lists the entries"));
             case FOREIGN ->
                 new Failure(
                         ClientExitCode.UNSAFE,
@@ -120,14 +134,27 @@ public final class Failure extends RuntimeException {
                 new Failure(ClientExitCode.FULL, message, "send it again afterwards; with --session, use a new --seq");
             case DENIED ->
                 new Failure(ClientExitCode.CONFIGURATION, message, "security.md says when a node refuses a request");
-            case NO_READER -> new Failure(ClientExitCode.REFUSED, message, "client.sh readers lists the readers");
+            case NO_READER -> new Failure(ClientExitCode.REFUSED, message, Advice.run("readers lists the readers"));
             case SKIPPED -> new Failure(ClientExitCode.REFUSED, message, "the log of each node has the exception");
         };
     }
 
+    private static Failure of(AdminFailure failure) {
+        ClientExitCode code =
+                switch (failure.kind()) {
+                    case UNAVAILABLE, BUSY -> ClientExitCode.UNAVAILABLE;
+                    case UNKNOWN -> ClientExitCode.OUTCOME_UNKNOWN;
+                    case REFUSED, REFUSED_FOR_NOW -> ClientExitCode.UNSAFE;
+                    case NO_SUCH_MEMBER -> ClientExitCode.USAGE;
+                };
+        return failure.nextStep().isEmpty()
+                ? unavailable(failure.getMessage())
+                : new Failure(code, failure.getMessage(), failure.nextStep());
+    }
+
     private static Failure of(MachineRefusal refusal) {
         String message = refusal.getMessage();
-        String naming = "client.sh status lists the typed machines; --machine NAME names another than the main one";
+        Advice naming = Advice.run("status lists the typed machines; --machine NAME names another than the main one");
         return switch (refusal.kind()) {
             case MALFORMED -> usage(message, "correct it; in a shell, put JSON between single quotation marks");
             case NO_MACHINE, NOT_TYPED -> usage(message, naming);
@@ -135,7 +162,7 @@ public final class Failure extends RuntimeException {
                 new Failure(ClientExitCode.REFUSED, message, "correct it; with --session, use a new --seq");
             case SEQUENCE_REUSED -> new Failure(ClientExitCode.REFUSED, message, "use a new --seq for a new command");
             case TOO_MANY_READERS ->
-                new Failure(ClientExitCode.REFUSED, message, "client.sh readers lists the readers");
+                new Failure(ClientExitCode.REFUSED, message, Advice.run("readers lists the readers"));
         };
     }
 
@@ -144,7 +171,8 @@ public final class Failure extends RuntimeException {
         return new Failure(
                 ClientExitCode.REFUSED,
                 message,
-                "client.sh send and query speak to a typed machine; raft.machines runs one beside the key-value store");
+                Advice.run(
+                        "send and query speak to a typed machine; raft.machines runs one beside the key-value store"));
     }
 
     private static Failure notWritten(Output.NotWritten full) {
@@ -156,7 +184,7 @@ public final class Failure extends RuntimeException {
 
     /** Returns the same failure with an addition to its hint. */
     public Failure alsoHinting(String more) {
-        return new Failure(exitCode, getMessage(), hint + "; " + more);
+        return new Failure(exitCode, getMessage(), hint.and(Advice.of(more)));
     }
 
     /** Returns the same failure with another hint. */
@@ -164,11 +192,20 @@ public final class Failure extends RuntimeException {
         return new Failure(exitCode, getMessage(), betterHint);
     }
 
+    public Failure withHint(Advice betterHint) {
+        return new Failure(exitCode, getMessage(), betterHint);
+    }
+
+    /** Returns the same failure for a shard that the command line has not named. */
+    public Failure in(String shard) {
+        return new Failure(exitCode, shard + ": " + getMessage(), hint.in(shard));
+    }
+
     public ClientExitCode exitCode() {
         return exitCode;
     }
 
-    public String hint() {
+    public Advice hint() {
         return hint;
     }
 }

@@ -9,8 +9,10 @@ import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
+import io.balsa.show.Covers;
 import io.balsa.show.TextTable;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.StorageOptions;
@@ -54,6 +56,7 @@ public final class BackupTools {
                         + " that was acknowledged before. With --data, reads the folder of a stopped node and changes"
                         + " nothing in it; a torn tail is left out."
             })
+    @Covers(Scope.CLUSTER)
     public static final class Save extends OfflineVerb {
         @Parameters(
                 paramLabel = "FILE",
@@ -69,7 +72,9 @@ public final class BackupTools {
             BackupSource cluster = (BackupSource) console;
             try {
                 Backup.Summary summary = BackupOutput.save(
-                        data == null ? checked(cluster::downloadBackup) : this::copy, to, console.output());
+                        data == null ? checked(cluster::downloadBackup) : writer -> copy(console, writer),
+                        to,
+                        console.output());
                 remarkOnShards(summary, console);
                 if (to.type() != BackupFile.Type.STANDARD) {
                     console.print(answer(file, summary));
@@ -102,8 +107,8 @@ public final class BackupTools {
             }
         }
 
-        private Backup.Summary copy(Function<Iterator<byte[]>, Backup.Summary> writer) {
-            try (FolderCheck source = FolderCheck.of(data.disk());
+        private Backup.Summary copy(Console console, Function<Iterator<byte[]>, Backup.Summary> writer) {
+            try (FolderCheck source = FolderCheck.of(data.disk(console));
                     BackupStream pieces = source.backup()) {
                 return writer.apply(pieces);
             }
@@ -112,6 +117,7 @@ public final class BackupTools {
 
     /** Reads a backup and checks it. */
     @Command(name = "inspect", description = "Reads every byte of a backup and shows what it contains.")
+    @Covers(Scope.CLUSTER)
     public static final class Inspect extends OfflineVerb {
         @Parameters(paramLabel = "FILE", description = INPUT)
         private Path file;
@@ -139,6 +145,7 @@ public final class BackupTools {
                         + " before you start any; or restore one, start it, and add the others to it.",
                 "The new cluster ends all sessions with their locks, and grants larger fences than the old one."
             })
+    @Covers(Scope.CLUSTER)
     public static final class Restore extends OfflineVerb {
         @Parameters(paramLabel = "FILE", description = INPUT)
         private Path file;

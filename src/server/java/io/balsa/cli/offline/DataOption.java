@@ -1,8 +1,11 @@
 package io.balsa.cli.offline;
 
+import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.show.Console;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
+import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
@@ -39,7 +43,7 @@ final class DataOption {
      *
      * @throws Failure when there is none, or more than one
      */
-    Path found() {
+    private Path found() {
         if (!Files.isDirectory(folder)) {
             throw Failure.usage(
                     "there is no folder " + folder, "name raft.data-dir/NODE/GROUP, as in --data data/node-1/main");
@@ -57,9 +61,32 @@ final class DataOption {
         return dataFoldersBelow.get(0);
     }
 
-    /** Returns the data folder as a disk. */
-    Disk disk() {
-        return new FileDisk(found());
+    /**
+     * Returns the data folder as a disk.
+     *
+     * @throws Failure when it is that of another group than the command line names
+     */
+    Disk disk(Console console) {
+        Disk disk = new FileDisk(found());
+        console.chosenGroup()
+                .ifPresent(
+                        named -> groupOf(disk).filter(own -> !own.equals(named)).ifPresent(own -> {
+                            throw new Failure(
+                                    ClientExitCode.UNSAFE,
+                                    disk + " has the group " + own + ", not " + named + "; nothing was done",
+                                    "name raft.data-dir/NODE/" + named + ", or leave --group out");
+                        }));
+        return disk;
+    }
+
+    private static Optional<String> groupOf(Disk disk) {
+        try {
+            return disk.exists(StorageIdentity.FILE)
+                    ? Optional.of(StorageIdentity.read(disk).group())
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new StorageException("cannot read the data folder " + disk, e);
+        }
     }
 
     /**

@@ -2,8 +2,10 @@ package io.balsa.cli.offline;
 
 import io.balsa.InternalApi;
 import io.balsa.cli.failure.Failure;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
+import io.balsa.show.Covers;
 import io.balsa.show.EntryLine;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
@@ -28,6 +30,7 @@ public final class LogTools {
                 "With -o json there is one document for each entry. A data folder does not say which entries are"
                         + " committed. TIME is log time, in ms. It does not advance without a leader."
             })
+    @Covers(Scope.GROUP)
     public static final class Dump extends OfflineVerb {
         @Mixin
         private DataOption data;
@@ -44,7 +47,7 @@ public final class LogTools {
                 throw Failure.usage(
                         "no entry can be in that range", "the log begins at index 1; --to is not below --from");
             }
-            try (FolderCheck log = FolderCheck.of(data.disk())) {
+            try (FolderCheck log = FolderCheck.of(data.disk(console))) {
                 if (console.format() == Answer.Format.TABLE) {
                     console.output().print(EntryLine.DUMP_HEADINGS.getBytes(StandardCharsets.UTF_8));
                 }
@@ -62,13 +65,14 @@ public final class LogTools {
                 "Of a state on disk it checks the files of the newest snapshot, from which a start makes the others.",
                 "A torn tail is no damage: a crash leaves it, and the next start removes it. Exit code 5 means damage."
             })
+    @Covers(Scope.GROUP)
     public static final class Verify extends OfflineVerb {
         @Mixin
         private DataOption data;
 
         @Override
         void run(Console console) {
-            Disk disk = data.disk();
+            Disk disk = data.disk(console);
             try (FolderCheck check = FolderCheck.of(disk)) {
                 console.print(new VerifyReport(check, check.contents(), check.storeFiles()).toAnswer());
             } catch (CorruptionException damage) {
@@ -87,6 +91,7 @@ public final class LogTools {
                 "Removes a torn tail from the log of a stopped node, as its next start would, and shows it.",
                 "Never removes bytes that were known to be synced: if those are damaged, it exits with 5."
             })
+    @Covers(Scope.GROUP)
     public static final class Repair extends OfflineVerb {
         @Mixin
         private DataOption data;
@@ -103,7 +108,7 @@ public final class LogTools {
 
         @Override
         void run(Console console) {
-            Disk disk = data.disk();
+            Disk disk = data.disk(console);
             Optional<Storage.TornTail> tail;
             boolean truncates;
             long last;

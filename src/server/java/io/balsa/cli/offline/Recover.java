@@ -9,8 +9,10 @@ import io.balsa.config.ShardSettings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
+import io.balsa.show.Covers;
 import io.balsa.show.TextTable;
 import io.balsa.storage.Disk;
 import io.balsa.storage.StorageOptions;
@@ -38,6 +40,7 @@ import picocli.CommandLine.Option;
                     + " and kept, and exits with 7."
         })
 @InternalApi
+@Covers(Scope.GROUP)
 public final class Recover extends OfflineVerb {
     @Mixin
     private DataOption data;
@@ -52,7 +55,7 @@ public final class Recover extends OfflineVerb {
     void run(Console console) {
         NodeConfig config = configuration(console);
         Settings settings = config.settings();
-        Disk disk = data.disk();
+        Disk disk = data.disk(console);
         StorageOptions options;
         Configuration wanted;
         Map<String, Object> json = new LinkedHashMap<>();

@@ -3,7 +3,6 @@ package io.balsa.cli.pod;
 import io.balsa.InternalApi;
 import io.balsa.cli.pod.StopRule.Verdict;
 import io.balsa.cli.pod.StopRule.When;
-import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.show.ClusterView;
 import java.util.Comparator;
@@ -47,8 +46,7 @@ public final class ShardStopRule {
                     .map(view -> judgeShard(id, main, view))
                     .orElse(new Verdict(When.SOON, "no node answers"));
             if (own.when().compareTo(strictest.when()) > 0) {
-                strictest = new Verdict(
-                        own.when(), "in " + shard.getKey() + " " + ShardSet.adviceFor(shard.getKey(), own.reason()));
+                strictest = new Verdict(own.when(), "in " + shard.getKey() + " " + own.reason());
             }
         }
         // Members that cannot announce themselves take turns, even while the main group has no majority to lose.

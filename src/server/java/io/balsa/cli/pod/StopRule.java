@@ -135,7 +135,7 @@ public record StopRule(ClusterView view, long committed, Map<String, Long> stopp
                 .anyMatch(peer -> peer.node().equals(other.id()) && Survey.isHeard(peer));
     }
 
-    private static String obstacle(String id, List<ClusterView.Node> voters, List<String> others) {
+    private String obstacle(String id, List<ClusterView.Node> voters, List<String> others) {
         if (voters.stream().anyMatch(ClusterView.Node::isOutgoing)) {
             return "the voters are being changed";
         }
@@ -144,8 +144,8 @@ public record StopRule(ClusterView view, long committed, Map<String, Long> stopp
                 .map(ClusterView.Node::id)
                 .findFirst();
         if (suspended.isPresent()) {
-            return "the majority needs it. " + suspended.get() + " is suspended and cannot lead: run client.sh refill "
-                    + suspended.get();
+            return "the majority needs it. " + suspended.get() + " is suspended and cannot lead: run "
+                    + view.command("refill ") + suspended.get();
         }
         List<String> missing = voters.stream()
                 .map(ClusterView.Node::id)

@@ -7,6 +7,7 @@ import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.kv.KvCommand;
+import io.balsa.model.Scope;
 import io.balsa.show.ClusterView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,9 +30,13 @@ public record AliasRoutes(Gateway gateway, boolean keyValues) {
 
     public List<Route> routes() {
         Stream<Route> appending = Stream.of(
-                        Route.get("/req", routed -> append(routed, "age", "age=", "OK\n", ContentTypes.TEXT_PLAIN_UTF8))
+                        Route.get(
+                                        Scope.GROUP,
+                                        "/req",
+                                        routed -> append(routed, "age", "age=", "OK\n", ContentTypes.TEXT_PLAIN_UTF8))
                                 .withParameters("age"),
                         Route.get(
+                                        Scope.GROUP,
                                         "/commit",
                                         routed -> append(routed, "data", "", "true\n", ContentTypes.APPLICATION_JSON))
                                 .withParameters("data"))
@@ -40,8 +45,8 @@ public record AliasRoutes(Gateway gateway, boolean keyValues) {
         return Stream.concat(
                         appending,
                         Stream.of(
-                                Route.get("/info", this::info),
-                                Route.get("/logs", this::logs).withParameters("n")))
+                                Route.get(Scope.GROUP, "/info", this::info),
+                                Route.get(Scope.GROUP, "/logs", this::logs).withParameters("n")))
                 .toList();
     }
 

@@ -12,6 +12,7 @@ import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.socket.ConnectionStage;
+import io.balsa.model.Scope;
 import io.balsa.show.ClusterView;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ import org.apache.pekko.util.ByteString;
 @InternalApi
 public record BackupRoutes(Gateway gateway) {
     public List<Route> routes() {
-        return List.of(Route.get("/api/v1/backup", this::backup).forAdministrators());
+        return List.of(Route.get(Scope.CLUSTER, "/api/v1/backup", this::backup).forAdministrators());
     }
 
     private CompletionStage<HttpResponse> backup(RoutedRequest routed) {
@@ -50,7 +51,7 @@ public record BackupRoutes(Gateway gateway) {
 
     /** A job from before the shards must not go on as if it saved the whole cluster. */
     private static void requireWhole(RoutedRequest routed, ClusterView view) {
-        if (view.hasShards() && !routed.request().getUri().path().startsWith("/groups/")) {
+        if (view.hasShards() && !routed.namesGroup()) {
             throw HttpProblem.of(
                     ProblemType.CONFLICT,
                     "this would leave the shards out: use client.sh backup save,"

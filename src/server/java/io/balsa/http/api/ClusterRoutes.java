@@ -8,6 +8,7 @@ import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
+import io.balsa.model.Scope;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;
@@ -51,12 +52,12 @@ public final class ClusterRoutes {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/api/v1/status", this::status),
-                Route.get("/api/v1/members", this::members),
-                Route.get("/api/v1/replication", this::replication),
-                Route.get("/api/v1/log", this::log).withParameters("node", "from", "limit"),
-                Route.get("/api/v1/config", this::config),
-                Route.get("/api/v1/openapi.json", this::describe).withoutAuthentication());
+                Route.get(Scope.GROUP, "/api/v1/status", this::status),
+                Route.get(Scope.GROUP, "/api/v1/members", this::members),
+                Route.get(Scope.GROUP, "/api/v1/replication", this::replication),
+                Route.get(Scope.GROUP, "/api/v1/log", this::log).withParameters("node", "from", "limit"),
+                Route.get(Scope.NODE, "/api/v1/config", this::config),
+                Route.get(Scope.NODE, "/api/v1/openapi.json", this::describe).withoutAuthentication());
     }
 
     private CompletionStage<HttpResponse> status(RoutedRequest routed) {

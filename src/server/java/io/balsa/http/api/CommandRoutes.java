@@ -11,6 +11,7 @@ import io.balsa.http.handler.RoutedRequest;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvCommand.Kind;
 import io.balsa.kv.KvReply;
+import io.balsa.model.Scope;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,12 +41,14 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
 
     public List<Route> routes() {
         return List.of(
-                Route.post(COMMANDS, this::submit)
+                Route.post(Scope.GROUP, COMMANDS, this::submit)
                         .withHeaders(IdempotencyKey.HEADER)
                         .withBody(),
-                Route.post(SESSIONS, this::openSession).withParameters("ttl"),
-                Route.put(SESSIONS + "/{session}", this::renewSession).withHeaders(IdempotencyKey.HEADER),
-                Route.delete(SESSIONS + "/{session}", this::closeSession).withHeaders(IdempotencyKey.HEADER));
+                Route.post(Scope.GROUP, SESSIONS, this::openSession).withParameters("ttl"),
+                Route.put(Scope.GROUP, SESSIONS + "/{session}", this::renewSession)
+                        .withHeaders(IdempotencyKey.HEADER),
+                Route.delete(Scope.GROUP, SESSIONS + "/{session}", this::closeSession)
+                        .withHeaders(IdempotencyKey.HEADER));
     }
 
     private CompletionStage<HttpResponse> submit(RoutedRequest routed) {

@@ -9,6 +9,7 @@ import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
+import io.balsa.model.Scope;
 import io.balsa.protocol.SessionList;
 import io.balsa.show.Json;
 import io.balsa.show.SessionTable;
@@ -27,10 +28,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 record HolderRoutes(Gateway gateway) {
     List<Route> routes() {
         return List.of(
-                Route.get("/api/v1/sessions", this::list)
+                Route.get(Scope.SET, "/api/v1/sessions", this::list)
                         .withParameters("limit", PageToken.NEXT)
                         .forAdministrators(),
-                Route.delete("/api/v1/locks/{name}/holders", this::breakLock)
+                Route.delete(Scope.GROUP, "/api/v1/locks/{name}/holders", this::breakLock)
                         .withParameters("fence")
                         .forAdministrators());
     }

@@ -17,6 +17,7 @@ import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.Scope;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -38,14 +39,14 @@ public record KeyValueRoutes(Gateway gateway, WaitingRequests waiting, int maxVa
 
     public List<Route> routes() {
         return List.of(
-                Route.get(PATH, this::get)
+                Route.get(Scope.GROUP, PATH, this::get)
                         .withParameters("consistency", "maxAge", "maxAgeMs", "after", PrefixRoutes.GENERATION, "wait")
                         .withHeaders(IF_MATCH, IF_NONE_MATCH),
-                Route.put(PATH, this::put)
+                Route.put(Scope.GROUP, PATH, this::put)
                         .withParameters("ttl")
                         .withHeaders(IF_MATCH, IF_NONE_MATCH, IdempotencyKey.HEADER)
                         .withBody(),
-                Route.delete(PATH, this::delete).withHeaders(IdempotencyKey.HEADER));
+                Route.delete(Scope.GROUP, PATH, this::delete).withHeaders(IdempotencyKey.HEADER));
     }
 
     private CompletionStage<HttpResponse> get(RoutedRequest routed) {

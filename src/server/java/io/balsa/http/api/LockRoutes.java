@@ -17,6 +17,7 @@ import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.Json;
 import io.balsa.show.LockList;
@@ -39,13 +40,13 @@ public record LockRoutes(Gateway gateway, WaitingRequests waiting) {
 
     public List<Route> routes() {
         List<Route> ofClients = List.of(
-                Route.get(LOCKS, this::list).withParameters("prefix", "limit", PageToken.NEXT),
-                Route.get(LOCK, this::show).withParameters("after", "wait"),
-                Route.put(LOCK, this::acquire)
+                Route.get(Scope.SET, LOCKS, this::list).withParameters("prefix", "limit", PageToken.NEXT),
+                Route.get(Scope.GROUP, LOCK, this::show).withParameters("after", "wait"),
+                Route.put(Scope.GROUP, LOCK, this::acquire)
                         .withParameters("wait", "permits", "limit")
                         .withHeaders(IdempotencyKey.HEADER)
                         .withBody(),
-                Route.delete(LOCK, this::release).withHeaders(IdempotencyKey.HEADER));
+                Route.delete(Scope.GROUP, LOCK, this::release).withHeaders(IdempotencyKey.HEADER));
         return Stream.concat(ofClients.stream(), new HolderRoutes(gateway).routes().stream())
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.socket.ConnectionStage;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.model.Scope;
 import io.balsa.show.machine.JsonClient;
 import io.balsa.typed.protocol.StashReply;
 import java.time.Duration;
@@ -34,11 +35,11 @@ public record MachineRoutes(Gateway gateway, WaitingRequests waiting) {
 
     public List<Route> routes() {
         return List.of(
-                Route.post("/api/v1/commands/{name}", this::submit)
+                Route.post(Scope.GROUP, "/api/v1/commands/{name}", this::submit)
                         .withParameters(MACHINE)
                         .withHeaders(IdempotencyKey.HEADER)
                         .withBody(),
-                Route.post("/api/v1/queries/{name}", this::query)
+                Route.post(Scope.GROUP, "/api/v1/queries/{name}", this::query)
                         .withParameters(MACHINE, "consistency", "maxAge", "wait")
                         .withBody()
                         .forReaders());

@@ -15,6 +15,7 @@ import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.Scope;
 import io.balsa.show.ChangeLine;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
             "; list the keys again without after=, and continue from the index of that answer";
 
     public List<Route> routes() {
-        return List.of(Route.get("/api/v1/kv", this::keys)
+        return List.of(Route.get(Scope.SET, "/api/v1/kv", this::keys)
                 .withParameters(PREFIX, LIMIT, MAX_VALUE_BYTES, PageToken.NEXT, "after", GENERATION, "wait"));
     }
 

@@ -9,6 +9,7 @@ import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.machine.JsonClient;
 import io.balsa.show.machine.ReaderAnswers;
@@ -29,11 +30,11 @@ public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
 
     public List<Route> routes() {
         return List.of(
-                Route.get(READERS, this::list).withParameters(MACHINE),
-                Route.put(READER, this::add).withParameters(MACHINE, AFTER),
-                Route.delete(READER, this::remove).withParameters(MACHINE),
-                Route.get(READER + "/events", this::read).withParameters(MACHINE, AFTER, "wait"),
-                Route.post(READER + "/confirm", this::confirm).withParameters(MACHINE, POSITION));
+                Route.get(Scope.SET, READERS, this::list).withParameters(MACHINE),
+                Route.put(Scope.GROUP, READER, this::add).withParameters(MACHINE, AFTER),
+                Route.delete(Scope.GROUP, READER, this::remove).withParameters(MACHINE),
+                Route.get(Scope.GROUP, READER + "/events", this::read).withParameters(MACHINE, AFTER, "wait"),
+                Route.post(Scope.GROUP, READER + "/confirm", this::confirm).withParameters(MACHINE, POSITION));
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {

@@ -1,6 +1,6 @@
 package io.balsa.http.api;
 
-import io.balsa.client.ReplicaAdmin;
+import io.balsa.client.Administration;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
@@ -8,6 +8,7 @@ import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.ReplicaAnswers;
 import java.time.Duration;
@@ -23,15 +24,17 @@ record ReplicaRoutes(Gateway gateway) {
 
     Stream<Route> routes() {
         return Stream.of(
-                        Route.post("/api/v1/verify", this::verify),
-                        Route.post("/api/v1/members/{id}/refill", this::refill),
-                        Route.post("/api/v1/log/{index}/skip", this::skip))
+                        Route.post(Scope.CLUSTER, "/api/v1/verify", this::verify),
+                        Route.post(Scope.GROUP, "/api/v1/members/{id}/refill", this::refill),
+                        Route.post(Scope.GROUP, "/api/v1/log/{index}/skip", this::skip))
                 .map(route -> route.withParameters(WAIT));
     }
 
     private CompletionStage<HttpResponse> verify(RoutedRequest routed) {
         Duration wait = wait(routed);
-        return answer(replicas -> replicas.verify(wait), ReplicaAnswers::verified);
+        return answer(
+                admin -> routed.namesGroup() ? admin.replicas().verify(wait) : admin.verify(wait),
+                ReplicaAnswers::verified);
     }
 
     private CompletionStage<HttpResponse> refill(RoutedRequest routed) {
@@ -39,14 +42,14 @@ record ReplicaRoutes(Gateway gateway) {
         Duration wait = wait(routed);
         return gateway.view()
                 .thenApply(view -> ClusterRoutes.answering(view, id))
-                .thenCompose(member ->
-                        answer(replicas -> replicas.refill(id, wait), applied -> ReplicaAnswers.refilled(id, applied)));
+                .thenCompose(member -> answer(
+                        admin -> admin.replicas().refill(id, wait), applied -> ReplicaAnswers.refilled(id, applied)));
     }
 
     private CompletionStage<HttpResponse> skip(RoutedRequest routed) {
         long index = RoutedRequest.number("the index", routed.word("index"), 1);
         Duration wait = wait(routed);
-        return answer(replicas -> replicas.skip(index, wait), recorded -> ReplicaAnswers.skipped(index, recorded));
+        return answer(admin -> admin.replicas().skip(index, wait), recorded -> ReplicaAnswers.skipped(index, recorded));
     }
 
     private static Duration wait(RoutedRequest routed) {
@@ -55,8 +58,8 @@ record ReplicaRoutes(Gateway gateway) {
 
     /** A node refuses these requests because of the state of the cluster, not because of its kind of machine. */
     private <T> CompletionStage<HttpResponse> answer(
-            Function<ReplicaAdmin, CompletionStage<T>> request, Function<T, Answer> shown) {
-        return gateway.replicas(request)
+            Function<Administration, CompletionStage<T>> request, Function<T, Answer> shown) {
+        return gateway.administer(request)
                 .thenApply(result -> Responses.json(shown.apply(result).json()))
                 .exceptionally(failure -> {
                     HttpProblem problem = HttpProblem.of(failure);

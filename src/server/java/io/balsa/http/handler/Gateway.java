@@ -4,10 +4,10 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.ActorTransport;
+import io.balsa.client.Administration;
 import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
 import io.balsa.client.NodeAdmin;
-import io.balsa.client.ReplicaAdmin;
 import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.ClientSettings;
@@ -63,6 +63,7 @@ public final class Gateway {
     private final ClientSettings client;
     private final Executor executor;
     private final SortedMap<String, String> members = new TreeMap<>();
+    private final Map<String, Gateway> shards = new ConcurrentHashMap<>();
 
     /** Only machines that exist, so that clients cannot make it grow. */
     private final Map<Optional<String>, JsonClient> typedMachines = new ConcurrentHashMap<>();
@@ -80,11 +81,16 @@ public final class Gateway {
         settings.bootstrap().members().forEach((NodeId id, String address) -> members.put(id.name(), address));
     }
 
-    /** Returns the access to a shard, through new clients below these. */
+    /** Returns the access to a shard, through its own clients below these. */
     public Gateway ofShard(ShardSet set, String group) {
         Target shard = new Target(settings.clusterId(), group);
-        return new Gateway(
-                connection.runtime().ofShard(shard, set), waiting.runtime().ofShard(shard, set), config, executor);
+        return shards.computeIfAbsent(
+                group,
+                first -> new Gateway(
+                        connection.runtime().ofShard(shard, set),
+                        waiting.runtime().ofShard(shard, set),
+                        config,
+                        executor));
     }
 
     /** Submits a command. With a key it is applied once, however often it is sent. */
@@ -209,9 +215,9 @@ public final class Gateway {
         return offClientThread(request.apply(connection.admin().nodes()));
     }
 
-    /** Verifies or repairs replicas. */
-    public <T> CompletionStage<T> replicas(Function<ReplicaAdmin, CompletionStage<T>> request) {
-        return offClientThread(request.apply(connection.admin().replicas()));
+    /** Changes or verifies the cluster. */
+    public <T> CompletionStage<T> administer(Function<Administration, CompletionStage<T>> request) {
+        return offClientThread(request.apply(connection.admin().administration()));
     }
 
     private static <T> CompletionStage<T> repeatable(CompletionStage<T> stage) {

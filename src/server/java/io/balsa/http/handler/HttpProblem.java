@@ -1,6 +1,7 @@
 package io.balsa.http.handler;
 
 import io.balsa.InternalApi;
+import io.balsa.client.AdminFailure;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
@@ -71,6 +72,9 @@ public final class HttpProblem extends RuntimeException {
         if (cause instanceof RefusedException refused) {
             return of(refused);
         }
+        if (cause instanceof AdminFailure refusal) {
+            return of(refusal);
+        }
         if (cause instanceof MachineRefusal refusal) {
             return of(refusal);
         }
@@ -110,6 +114,16 @@ public final class HttpProblem extends RuntimeException {
                     case SESSIONS_FULL -> ProblemType.SESSIONS_FULL;
                 };
         return of(type, refused.getMessage());
+    }
+
+    private static HttpProblem of(AdminFailure failure) {
+        return switch (failure.kind()) {
+            case UNAVAILABLE -> unavailable(failure.describe());
+            case UNKNOWN -> of(ProblemType.OUTCOME_UNKNOWN, failure.describe()).repeatable();
+            case BUSY -> unavailable(failure.describe()).repeatable();
+            case REFUSED, REFUSED_FOR_NOW -> of(ProblemType.CONFLICT, failure.describe());
+            case NO_SUCH_MEMBER -> of(ProblemType.NO_SUCH_MEMBER, failure.describe());
+        };
     }
 
     private static HttpProblem of(MachineRefusal refusal) {
@@ -169,5 +183,10 @@ public final class HttpProblem extends RuntimeException {
         HttpResponse problem = Responses.problem(type.status(), json);
         HttpResponse response = index.isPresent() ? Responses.at(index.getAsLong(), problem) : problem;
         return type.isPassing() ? Responses.with(response, "Retry-After", RETRY_AFTER_SECONDS) : response;
+    }
+
+    /** Returns the same problem with more text. */
+    public HttpProblem adding(String text) {
+        return new HttpProblem(type, getMessage() + text, unknown, repeatable, index);
     }
 }

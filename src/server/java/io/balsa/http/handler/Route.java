@@ -1,6 +1,7 @@
 package io.balsa.http.handler;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Scope;
 import io.balsa.tls.CertificateIdentity;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 @InternalApi
 public record Route(
-        String method, String template, Optional<CertificateIdentity.Kind> least, RouteInputs inputs, Handler handler) {
+        Scope scope,
+        String method,
+        String template,
+        Optional<CertificateIdentity.Kind> least,
+        RouteInputs inputs,
+        Handler handler) {
     private static final Optional<CertificateIdentity.Kind> READERS = Optional.of(CertificateIdentity.Kind.READ);
     private static final Optional<CertificateIdentity.Kind> WRITERS = Optional.of(CertificateIdentity.Kind.WRITE);
 
@@ -27,24 +33,24 @@ public record Route(
         CompletionStage<HttpResponse> answer(RoutedRequest routed);
     }
 
-    public static Route get(String template, Handler handler) {
-        return new Route("GET", template, READERS, RouteInputs.NONE, handler);
+    public static Route get(Scope scope, String template, Handler handler) {
+        return new Route(scope, "GET", template, READERS, RouteInputs.NONE, handler);
     }
 
-    public static Route put(String template, Handler handler) {
-        return new Route("PUT", template, WRITERS, RouteInputs.NONE, handler);
+    public static Route put(Scope scope, String template, Handler handler) {
+        return new Route(scope, "PUT", template, WRITERS, RouteInputs.NONE, handler);
     }
 
-    public static Route post(String template, Handler handler) {
-        return new Route("POST", template, WRITERS, RouteInputs.NONE, handler);
+    public static Route post(Scope scope, String template, Handler handler) {
+        return new Route(scope, "POST", template, WRITERS, RouteInputs.NONE, handler);
     }
 
-    public static Route delete(String template, Handler handler) {
-        return new Route("DELETE", template, WRITERS, RouteInputs.NONE, handler);
+    public static Route delete(Scope scope, String template, Handler handler) {
+        return new Route(scope, "DELETE", template, WRITERS, RouteInputs.NONE, handler);
     }
 
-    public static Route options(String template, Handler handler) {
-        return new Route("OPTIONS", template, READERS, RouteInputs.NONE, handler);
+    public static Route options(Scope scope, String template, Handler handler) {
+        return new Route(scope, "OPTIONS", template, READERS, RouteInputs.NONE, handler);
     }
 
     /** Returns this route for a handler that reads these query parameters. */
@@ -68,16 +74,16 @@ public record Route(
     }
 
     public Route withHandler(Handler other) {
-        return new Route(method, template, least, inputs, other);
+        return new Route(scope, method, template, least, inputs, other);
     }
 
     private Route with(RouteInputs other) {
-        return new Route(method, template, least, other, handler);
+        return new Route(scope, method, template, least, other, handler);
     }
 
     /** Returns this route for administrators only. {@code AuditLog} records their requests. */
     public Route forAdministrators() {
-        return new Route(method, template, Optional.of(CertificateIdentity.Kind.ADMIN), inputs, handler);
+        return new Route(scope, method, template, Optional.of(CertificateIdentity.Kind.ADMIN), inputs, handler);
     }
 
     public boolean isForAdministrators() {
@@ -86,17 +92,17 @@ public record Route(
 
     /** Returns this route for clients that may write, although its method is GET. */
     public Route forWriters() {
-        return new Route(method, template, WRITERS, inputs, handler);
+        return new Route(scope, method, template, WRITERS, inputs, handler);
     }
 
     /** Returns this route for clients that may only read, although its method is not GET. */
     public Route forReaders() {
-        return new Route(method, template, READERS, inputs, handler);
+        return new Route(scope, method, template, READERS, inputs, handler);
     }
 
     /** Returns this route without authentication, because monitoring programs have no token. */
     public Route withoutAuthentication() {
-        return new Route(method, template, Optional.empty(), inputs, handler);
+        return new Route(scope, method, template, Optional.empty(), inputs, handler);
     }
 
     /**

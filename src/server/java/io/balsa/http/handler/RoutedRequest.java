@@ -205,4 +205,9 @@ public record RoutedRequest(
     public void discardBody() {
         request.discardEntityBytes(system);
     }
+
+    /** Whether the path begins with the name of a group. A route for the whole cluster then covers only that one. */
+    public boolean namesGroup() {
+        return request.getUri().path().startsWith("/groups/");
+    }
 }

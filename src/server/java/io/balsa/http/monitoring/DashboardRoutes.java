@@ -8,6 +8,7 @@ import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
+import io.balsa.model.Scope;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,11 +71,14 @@ public final class DashboardRoutes {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/", this::index).withoutAuthentication().ignoringParameters(),
-                Route.get("/page/{file}", routed -> CompletableFuture.completedFuture(file(routed.word("file"))))
+                Route.get(Scope.NODE, "/", this::index).withoutAuthentication().ignoringParameters(),
+                Route.get(
+                                Scope.NODE,
+                                "/page/{file}",
+                                routed -> CompletableFuture.completedFuture(file(routed.word("file"))))
                         .withoutAuthentication()
                         .ignoringParameters(),
-                Route.get("/api/v1/directory", this::directory));
+                Route.get(Scope.NODE, "/api/v1/directory", this::directory));
     }
 
     private HttpResponse file(String name) {

@@ -6,11 +6,11 @@ import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.measure.ProgramInfo;
+import io.balsa.model.Scope;
+import io.balsa.show.diagnosis.ClusterChecks;
 import io.balsa.show.diagnosis.Diagnosis;
 import io.balsa.show.diagnosis.DiagnosisCollector;
 import io.balsa.show.diagnosis.PortCheck;
-import io.balsa.show.diagnosis.ReaderChecks;
-import io.balsa.show.diagnosis.ShardChecks;
 import io.balsa.show.diagnosis.Thresholds;
 import java.util.List;
 import java.util.TreeMap;
@@ -34,7 +34,7 @@ public final class DiagnosisRoutes {
     }
 
     public List<Route> routes() {
-        return List.of(Route.get("/api/v1/diagnosis", this::answer));
+        return List.of(Route.get(Scope.CLUSTER, "/api/v1/diagnosis", this::answer));
     }
 
     private CompletionStage<HttpResponse> answer(RoutedRequest routed) {
@@ -55,14 +55,15 @@ public final class DiagnosisRoutes {
                 address -> gateway.ask(nodes -> nodes.status(address)),
                 address -> gateway.ask(nodes -> nodes.condition(address)),
                 PortCheck::accepts);
-        DiagnosisCollector collector =
-                new DiagnosisCollector(questions, DiagnosisCollector.TIMEOUT, ProgramInfo::wallClockMillis, blocking);
+        ClusterChecks.ReaderSource readers =
+                (shard, machine) -> shard.map(one -> gateway.ofShard(one.set(), one.group()))
+                        .orElse(gateway)
+                        .machine(machine)
+                        .readers(false)
+                        .list();
         return gateway.membersSoon()
-                .thenCompose(members -> collector.examine(new TreeMap<>(members), Thresholds.DEFAULT))
-                .thenCompose(main -> gateway.ask(
-                        nodes -> new ShardChecks(nodes, Thresholds.DEFAULT, ProgramInfo::wallClockMillis).addTo(main)))
-                .thenCompose(diagnosis -> ReaderChecks.addTo(
-                        diagnosis,
-                        machine -> gateway.machine(machine).readers(false).list()));
+                .thenCompose(members -> gateway.administer(admin -> new ClusterChecks(
+                                admin.group(), readers, Thresholds.DEFAULT, ProgramInfo::wallClockMillis, blocking)
+                        .examine(questions, new TreeMap<>(members))));
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RouteInputs;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.socket.ConnectionStage;
+import io.balsa.model.Scope;
 import io.balsa.show.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -57,10 +58,10 @@ public final class EventRoutes {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/api/v1/events", this::events)
+                Route.get(Scope.NODE, "/api/v1/events", this::events)
                         .withParameters("lastEventId")
                         .withHeaders(RouteInputs.LAST_EVENT),
-                Route.get("/api/v1/history", this::history));
+                Route.get(Scope.NODE, "/api/v1/history", this::history));
     }
 
     /** Returns the number of readers. */

@@ -6,6 +6,7 @@ import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
+import io.balsa.model.Scope;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
@@ -65,13 +66,17 @@ public final class HealthRoutes {
      */
     public List<Route> routes(BooleanSupplier overrun) {
         Stream<Route> limited = Stream.of(
-                        Route.get("/ready", this::ready),
-                        Route.options("/ready", this::ready),
-                        Route.get("/health", this::healthOf),
-                        Route.options("/health", this::healthOf),
-                        Route.get("/metrics", this::metrics))
+                        Route.get(Scope.NODE, "/ready", this::ready),
+                        Route.options(Scope.NODE, "/ready", this::ready),
+                        Route.get(Scope.CLUSTER, "/health", this::healthOf),
+                        Route.options(Scope.CLUSTER, "/health", this::healthOf),
+                        Route.get(Scope.NODE, "/metrics", this::metrics))
                 .map(route -> route.unless(overrun));
-        return Stream.concat(Stream.of(Route.get("/alive", this::alive), Route.options("/alive", this::alive)), limited)
+        return Stream.concat(
+                        Stream.of(
+                                Route.get(Scope.NODE, "/alive", this::alive),
+                                Route.options(Scope.NODE, "/alive", this::alive)),
+                        limited)
                 .map(Route::withoutAuthentication)
                 .map(Route::ignoringParameters)
                 .toList();

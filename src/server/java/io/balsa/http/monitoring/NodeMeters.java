@@ -74,17 +74,18 @@ public final class NodeMeters {
      * @param route its template, or {@code none} for an unknown path
      * @param outcome ok, or the code of the problem
      */
-    public void answered(String method, String route, String outcome, Duration took) {
+    public void answered(String group, String method, String route, String outcome, Duration took) {
         requestTimers
-                .computeIfAbsent(new RequestKind(method, route, outcome), this::requestTimer)
+                .computeIfAbsent(new RequestKind(group, method, route, outcome), this::requestTimer)
                 .record(took);
     }
 
-    private record RequestKind(String method, String route, String outcome) {}
+    private record RequestKind(String group, String method, String route, String outcome) {}
 
     private Timer requestTimer(RequestKind kind) {
         return Timer.builder("raft.http.requests")
                 .description("HTTP requests, and how long their answers took")
+                .tag("group", kind.group())
                 .tags("method", kind.method(), "route", kind.route(), "outcome", kind.outcome())
                 .serviceLevelObjectives(LATENCIES)
                 .register(registry);

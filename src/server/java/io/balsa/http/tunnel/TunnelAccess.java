@@ -11,6 +11,7 @@ import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
+import io.balsa.model.ShardSet;
 import io.balsa.model.UnknownEntryException;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.SessionList;
@@ -27,11 +28,13 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 final class TunnelAccess {
     private final Authenticator authenticator;
     private final AuditLog audit;
+    private final String name;
     private final HttpRequest handshake;
     private final Authenticator.Decision writing;
     private final Authenticator.Decision administering;
 
-    TunnelAccess(Authenticator authenticator, AuditLog audit, HttpRequest handshake) {
+    TunnelAccess(Authenticator authenticator, AuditLog audit, HttpRequest handshake, String group) {
+        this.name = ShardSet.mayBeShard(group) ? "tunnel of " + group : "tunnel";
         this.authenticator = authenticator;
         this.audit = audit;
         this.handshake = handshake;
@@ -144,11 +147,11 @@ final class TunnelAccess {
         return frame instanceof Frame.Relay ? Kind.WRITE : Kind.READ;
     }
 
-    private static String describe(Frame frame) {
+    private String describe(Frame frame) {
         if (frame instanceof Frame.Ask ask) {
-            return "tunnel " + ask.question() + " at " + ask.address();
+            return name + " " + ask.question() + " at " + ask.address();
         }
-        return leastRole(frame) == Kind.ADMIN ? "tunnel list of sessions" : "tunnel write";
+        return leastRole(frame) == Kind.ADMIN ? name + " list of sessions" : name + " write";
     }
 
     private Authenticator.Decision decide(Kind least) {

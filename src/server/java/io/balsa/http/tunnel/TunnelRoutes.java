@@ -16,6 +16,7 @@ import io.balsa.http.handler.SharedBytes;
 import io.balsa.http.socket.ConnectionStage;
 import io.balsa.http.waiting.Turns;
 import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.model.Scope;
 import io.balsa.tls.CredentialFiles;
 import java.util.Arrays;
 import java.util.List;
@@ -97,7 +98,7 @@ public final class TunnelRoutes {
                 new SharedQueries((query, answer) ->
                         gateway.waitingTransport().await(query, Consistency.LINEARIZABLE, SharedQueries.WAIT, answer)),
                 subscriptions);
-        return List.of(Route.get(WebSocket.PATH, routed -> open(routed, shared)));
+        return List.of(Route.get(Scope.GROUP, WebSocket.PATH, routed -> open(routed, shared, group)));
     }
 
     /** Returns the number of open tunnels. */
@@ -105,7 +106,7 @@ public final class TunnelRoutes {
         return count.get();
     }
 
-    private CompletionStage<HttpResponse> open(RoutedRequest routed, Shared shared) {
+    private CompletionStage<HttpResponse> open(RoutedRequest routed, Shared shared, String group) {
         HttpRequest request = routed.request();
         requireHandshake(routed);
         if (!lists(request, VERSION, WebSocket.VERSION) || !lists(request, PROTOCOL, WebSocket.PROTOCOL)) {
@@ -113,7 +114,7 @@ public final class TunnelRoutes {
         }
         Tunnel tunnel = new Tunnel(
                 shared,
-                new TunnelAccess(authenticator, audit, HttpRequest.create().addHeaders(request.getHeaders())));
+                new TunnelAccess(authenticator, audit, HttpRequest.create().addHeaders(request.getHeaders()), group));
         CompletionStage<?> ended = waiting.keep(request, () -> ConnectionStage.upgrade(request, tunnel));
         count.incrementAndGet();
         ended.thenRun(count::decrementAndGet);

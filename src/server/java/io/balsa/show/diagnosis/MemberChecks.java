@@ -1,5 +1,6 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;
@@ -128,7 +129,8 @@ final class MemberChecks {
                 "cluster",
                 "the state machine " + machine + " stays at version " + running
                         + ", although a member supports a newer one",
-                "start all members with the new code; client.sh status shows what each supports")));
+                "start all members of the cluster with the new code; "
+                        + view.command("status shows what each supports"))));
     }
 
     private void checkSilent(Node node) {
@@ -172,7 +174,7 @@ final class MemberChecks {
                     Kind.LAGGING,
                     node.id(),
                     "its log is " + trails + " entries behind the leader's (" + node.state() + ")",
-                    "watch it with client.sh replication; its disk or its network may be too slow"));
+                    "watch it with " + view.command("replication") + "; its disk or its network may be too slow"));
         }
         long unapplied = status.commitIndex() - status.applied();
         boolean blocked = status.replica()
@@ -183,8 +185,8 @@ final class MemberChecks {
                     Kind.APPLY_LAG,
                     node.id(),
                     unapplied + " entries are committed and not applied",
-                    "its state machine is too slow, or it catches up after a start: watch it with client.sh status"
-                            + " -w"));
+                    "its state machine is too slow, or it catches up after a start: watch it with "
+                            + view.command("status") + " -w"));
         }
     }
 
@@ -197,7 +199,8 @@ final class MemberChecks {
                     node.id(),
                     "it is a member without a vote"
                             + (node.trails().isPresent() ? ", " + node.trails().getAsLong() + " entries behind" : ""),
-                    "client.sh member promote " + node.id() + "; if this is intended, use --except not-promoted"));
+                    unlessShard("client.sh member promote " + node.id()
+                            + "; if this is intended, use --except not-promoted")));
         }
     }
 
@@ -206,10 +209,16 @@ final class MemberChecks {
                 Kind.NOT_A_MEMBER,
                 node.id(),
                 "it runs and is no member",
-                "client.sh member add " + node.id() + " " + node.address() + ", or stop it"));
+                unlessShard("client.sh member add " + node.id() + " " + node.address() + ", or stop it")));
     }
 
     private Stream<Status> views() {
         return probeResults.values().stream().flatMap(one -> one.status().stream());
+    }
+
+    private String unlessShard(String next) {
+        return ShardSet.mayBeShard(view.group())
+                ? "a shard changes its members by itself; see client.sh shard list"
+                : next;
     }
 }

@@ -1,6 +1,8 @@
 package io.balsa.show.diagnosis;
 
 import io.balsa.InternalApi;
+import io.balsa.client.UnavailableException;
+import io.balsa.model.Advice;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Digests;
@@ -8,6 +10,7 @@ import io.balsa.protocol.reply.MachineVersion;
 import io.balsa.protocol.reply.StoreStatus;
 import io.balsa.show.ClusterView;
 import io.balsa.show.machine.ReaderAnswers;
+import io.balsa.threads.Waits;
 import io.balsa.typed.Readers;
 import java.time.Duration;
 import java.util.Comparator;
@@ -28,14 +31,13 @@ public final class ReaderChecks {
     private static final int PARTS_OF_QUOTA = 10;
 
     /** With these findings a query would wait for its whole timeout. */
-    private static final Set<Finding.Kind> WITHOUT_ANSWERS =
-            Set.of(Finding.Kind.NO_QUORUM, Finding.Kind.POISON_COMMAND, Finding.Kind.MACHINES_DIFFER);
+    private static final Set<Finding.Kind> WITHOUT_ANSWERS = Set.of(
+            Finding.Kind.NO_QUORUM, Finding.Kind.POISON_COMMAND, Finding.Kind.MACHINES_DIFFER, Finding.Kind.STALLED);
 
     private ReaderChecks() {}
 
     /**
-     * Asks each machine that has versions, if there is a leader. One that has no events, or does not answer, is left
-     * out.
+     * Asks each machine that has versions, if there is a leader. One that has no events is left out.
      *
      * @param readers lists the readers of a machine; of the main one for no name
      */
@@ -50,8 +52,9 @@ public final class ReaderChecks {
         for (MachineVersion version : leader.map(Replica::versions).orElse(List.of())) {
             Optional<String> machine = Optional.of(version.machine()).filter(name -> !name.equals(Digests.MAIN));
             CompletionStage<List<Finding>> found = readers.apply(machine)
-                    .thenApply(list -> check(machine, list, quota(leader.orElseThrow())))
-                    .exceptionally(withoutEvents -> List.of());
+                    .thenApply(list ->
+                            check(diagnosis.view().orElseThrow().group(), machine, list, quota(leader.orElseThrow())))
+                    .exceptionally(ReaderChecks::unlessAnswered);
             all = all.thenCombine(found, Diagnosis::with);
         }
         return all;
@@ -67,7 +70,7 @@ public final class ReaderChecks {
                 .orElse(Long.MAX_VALUE);
     }
 
-    static List<Finding> check(Optional<String> machine, Readers list, long quota) {
+    static List<Finding> check(String group, Optional<String> machine, Readers list, long quota) {
         boolean isLarge = list.bytes() >= quota / PARTS_OF_QUOTA;
         String option = machine.map(name -> " --machine " + name).orElse("");
         String kept =
@@ -76,7 +79,7 @@ public final class ReaderChecks {
             return isLarge && list.kept() > 0
                     ? List.of(finding(
                             kept + ", and has no reader",
-                            ReaderAnswers.WITHOUT_READER + " (client.sh readers" + option + ")"))
+                            ReaderAnswers.WITHOUT_READER + " (" + Advice.command(group, "readers" + option) + ")"))
                     : List.of();
         }
         long most =
@@ -88,11 +91,22 @@ public final class ReaderChecks {
                 .map(one -> finding(
                         "the reader " + one.name() + " is " + one.behind() + " events and "
                                 + one.lag().toSeconds() + " s behind; " + kept,
-                        "start it, or if it has gone for good: client.sh readers remove " + one.name() + option))
+                        "start it, or if it has gone for good: "
+                                + Advice.command(group, "readers remove " + one.name() + option)))
                 .toList();
     }
 
     private static Finding finding(String what, String next) {
         return Finding.of(Finding.Kind.READER_BEHIND, "cluster", what, next);
+    }
+
+    private static List<Finding> unlessAnswered(Throwable failure) {
+        return Waits.causeOf(failure) instanceof UnavailableException silence
+                ? List.of(Finding.of(
+                        Finding.Kind.NO_ANSWER,
+                        "cluster",
+                        "the readers were not examined: " + silence.getMessage(),
+                        "try again"))
+                : List.of();
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.model.Advice;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;
@@ -59,6 +60,7 @@ record StallCheck(Function<String, CompletionStage<Status>> status, Duration pat
                         + (committed ? "applied" : "committed"),
                 committed
                         ? "its state machine is blocked, or writes a long snapshot; jstack shows which"
-                        : "no majority of the disks takes it; look at client.sh replication, and at the disks");
+                        : "no majority of the disks takes it; look at " + Advice.command(leader.group(), "replication")
+                                + ", and at the disks");
     }
 }

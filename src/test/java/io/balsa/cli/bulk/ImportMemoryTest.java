@@ -69,8 +69,8 @@ final class ImportMemoryTest {
         public static void main(String[] arguments) {
             Output output = new Output(System.out, System.err, Output.Target.FILE);
             Console console = new ImportTest.Streams(output, Optional.empty(), Answer.Format.TABLE, Optional.empty());
-            Import.Options options =
-                    new Import.Options(new byte[0], Optional.empty(), Optional.empty(), Import.Conflicts.REFUSE, false);
+            Import.Options options = new Import.Options(
+                    new byte[0], Optional.empty(), Optional.empty(), Import.Conflicts.REFUSE, false, false);
             CountingStore store = new CountingStore();
             new Import(store, console, options).run(Path.of(arguments[0]));
             output.remark("got " + store.writes + " writes");
@@ -85,6 +85,11 @@ final class ImportMemoryTest {
         public Sent submit(KvCommand command, int writes) {
             this.writes += writes;
             return () -> Result.DONE;
+        }
+
+        @Override
+        public Optional<String> shard() {
+            return Optional.empty();
         }
 
         @Override

@@ -77,6 +77,11 @@ final class ImportTest {
         }
 
         @Override
+        public Optional<String> shard() {
+            return Optional.empty();
+        }
+
+        @Override
         public int maxCommandBytes() {
             return MAX_COMMAND_BYTES;
         }
@@ -180,8 +185,8 @@ final class ImportTest {
     }
 
     private String run(String json) {
-        Import.Options options =
-                new Import.Options(new byte[0], Optional.empty(), Optional.empty(), Import.Conflicts.REFUSE, false);
+        Import.Options options = new Import.Options(
+                new byte[0], Optional.empty(), Optional.empty(), Import.Conflicts.REFUSE, false, false);
         Console console = new Streams(output, Optional.empty(), Answer.Format.TABLE, Optional.empty());
         Answer answer =
                 new Import(store, console, options).run("input", new ByteArrayInputStream(json.getBytes(UTF_8)));

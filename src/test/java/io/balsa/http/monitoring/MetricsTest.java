@@ -66,7 +66,7 @@ final class MetricsTest {
                                 .of(NodeId.of("n"), SimEnvironment.configuration(List.of(NodeId.of("n")))),
                         NodeShards.NONE,
                         System::nanoTime));
-        meters.answered("GET", "/alive", "ok", Duration.ofMillis(3));
+        meters.answered("main", "GET", "/alive", "ok", Duration.ofMillis(3));
     }
 
     @Test

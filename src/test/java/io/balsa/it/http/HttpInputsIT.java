@@ -112,7 +112,7 @@ final class HttpInputsIT {
 
     /** Links, caches and probes add parameters of their own to the routes that have none. */
     private static void assertParameter(Operation operation, String name) throws Exception {
-        if (operation.template().matches("/|/page/.*|/alive|/ready|/health|/metrics")) {
+        if (operation.template().matches("/|/page/.*|/alive|/ready|/health|/metrics|/api/v1/shards")) {
             assertThat(send(operation, name + "=1", "").status())
                     .isEqualTo(send(operation, "", "").status());
         } else {
@@ -137,9 +137,7 @@ final class HttpInputsIT {
         int sent = 0;
         for (Operation operation : operations()) {
             for (String query : allowedQueries(operation)) {
-                assertTaken(
-                        operation + "?" + query,
-                        send(operation, withRequired(operation, query), "", nextKey(operation)));
+                assertTaken(operation + "?" + query, sendWhole(operation, withRequired(operation, query)));
                 sent++;
             }
         }
@@ -359,6 +357,12 @@ final class HttpInputsIT {
                 .replaceAll("\\{[a-z]+}", Long.toString(++sequence));
         String target = operation.method() + " " + path + (query.isEmpty() ? "" : "?" + query);
         return Waiting.join(nodes.sendAsync(1, target, body, headers));
+    }
+
+    private static Answer sendWhole(Operation operation, String query) throws Exception {
+        return operation.template().endsWith("/drain")
+                ? nodes.post(1, operation.template() + "?" + query, "{\"members\":[\"node-1\"]}")
+                : send(operation, query, "", nextKey(operation));
     }
 
     private static String[] nextKey(Operation operation) {

@@ -88,7 +88,7 @@ final class HttpRoutesIT {
         browsers();
         poisonCommand();
         members();
-
+        shards();
         String text = new RoutesPage(examples).text();
         if (!SitePages.read(PAGE).equals(text)) {
             SitePages.replace(PAGE, text, "A route or its answer has changed.");
@@ -203,6 +203,14 @@ final class HttpRoutesIT {
         send(command("members", JSON, "-d '{\"promote\":[\"node-2\"]}'"));
         Waiting.await("a node that has just started may vote", () -> System.nanoTime() - votesFrom >= 0);
         show("transferLeadership", "leader/transfer", JSON, "-d '{\"to\":\"node-2\"}'");
+    }
+
+    private void shards() throws Exception {
+        nodes.close();
+        nodes = Nodes.startedWithShards(folder.resolve("sharded"), 4, Map.of());
+        showMoment("listShards", "shards");
+        showMoment("drainShards", "shards/drain", JSON, "-d '{\"members\":[\"node-4\"],\"dryRun\":true}'");
+        showMoment("balanceShards", "shards/balance?wait=1m", POST);
     }
 
     /** Records an answer in which only numbers differ between runs. */

@@ -42,6 +42,6 @@ final class ReaderChecksTest {
     }
 
     private static List<Finding> check(long bytes, Readers.Reader... readers) {
-        return ReaderChecks.check(Optional.of("queue"), new Readers(10, 9, bytes, List.of(readers)), QUOTA);
+        return ReaderChecks.check("main", Optional.of("queue"), new Readers(10, 9, bytes, List.of(readers)), QUOTA);
     }
 }

@@ -1,0 +1,68 @@
+package io.balsa.http.api;
+
+import io.balsa.InternalApi;
+import io.balsa.http.handler.Gateway;
+import io.balsa.http.handler.HttpProblem;
+import io.balsa.http.handler.Responses;
+import io.balsa.http.handler.Route;
+import io.balsa.http.handler.RoutedRequest;
+import io.balsa.http.waiting.WaitingRequests;
+import io.balsa.model.Scope;
+import io.balsa.protocol.AdminQuestion.MoveShards;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.shard.LocalShards;
+import io.balsa.shard.ShardMap;
+import io.balsa.show.ShardTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Routes that list and move the shards. */
+@InternalApi
+public record ShardRoutes(Gateway main, LocalShards shards) {
+    public List<Route> routes() {
+        return List.of(
+                Route.get(Scope.CLUSTER, "/api/v1/shards", this::list).ignoringParameters(),
+                moving("/api/v1/shards/balance", this::balance),
+                moving("/api/v1/shards/drain", this::drain));
+    }
+
+    private static Route moving(String path, Route.Handler handler) {
+        return Route.post(Scope.CLUSTER, path, handler)
+                .withBody()
+                .withParameters("wait")
+                .forAdministrators();
+    }
+
+    /** This node answers by itself, because a dashboard asks each second. */
+    private CompletionStage<HttpResponse> list(RoutedRequest routed) {
+        ShardMap map = shards.map();
+        return CompletableFuture.completedFuture(answer(map.list(0, map.sharding())));
+    }
+
+    private CompletionStage<HttpResponse> balance(RoutedRequest routed) {
+        return JsonBody.ofOptional(routed, "include", "dryRun")
+                .thenCompose(
+                        body -> move(routed, new MoveShards(List.of(), body.texts("include"), body.flag("dryRun"))));
+    }
+
+    private CompletionStage<HttpResponse> drain(RoutedRequest routed) {
+        return JsonBody.of(routed, "members", "dryRun").thenCompose(body -> {
+            if (body.texts("members").isEmpty()) {
+                throw HttpProblem.badRequest("name the members to drain, as in {\"members\":[\"node-4\"]}");
+            }
+            return move(routed, new MoveShards(body.texts("members"), List.of(), body.flag("dryRun")));
+        });
+    }
+
+    private CompletionStage<HttpResponse> move(RoutedRequest routed, MoveShards question) {
+        Duration wait = routed.query("wait").isPresent() ? WaitingRequests.wait(routed) : Duration.ZERO;
+        return main.administer(admin -> admin.shards().move(question, wait)).thenApply(ShardRoutes::answer);
+    }
+
+    private static HttpResponse answer(AdminReply.ShardList list) {
+        return Responses.json(ShardTable.of(list).json());
+    }
+}
