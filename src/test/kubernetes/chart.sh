@@ -54,7 +54,7 @@ helm lint --strict --quiet $chart "${everything[@]}"
 render "${everything[@]}" >"$work/all"
 has 'kind: CronJob' 'kind: Job' 'kind: PodMonitor' 'priorityClassName: high' 'cidr: 10.0.0.0/8' 'storageClassName: "fast"' \
     'requiredDuringScheduling' 'member await-stop' 'activeDeadlineSeconds' 'inspect /backup/old.backup' \
-    'appProtocol: https' 'targetLabel: job, replacement: balsa' 'alert: BalsaClusterDown' '{{ $labels.group }}' \
+    'appProtocol: https' 'targetLabel: job, replacement: balsa' 'alert: BalsaClusterDown' '{{ or $labels.exported_group $labels.group }}' \
     '{kind: ServiceAccount, name: "own"}' '{kind: ServiceAccount, name: "balsa"}'
 [ "$(grep -c 'release: stack' "$work/all")" = 2 ] || fail "Prometheus would not select an object"
 [ "$(grep -cE 'team: a|mesh: b' "$work/all")" = 8 ] || fail "a pod lacks its label or its annotation"
