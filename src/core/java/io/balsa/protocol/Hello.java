@@ -80,6 +80,7 @@ public record Hello(
      * @param shards only in the main group of a node that declares shards
      * @param revision only in a shard that can vote: that of the newest order in the sender's folder
      * @param schemas of its typed state machines; versions before 1.2.0 do not send them
+     * @param diverged true if this process, as a learner, has built another state than the voters
      */
     public record Replica(
             long quotaBytes,
@@ -94,7 +95,8 @@ public record Hello(
             Optional<List<String>> machines,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeclaredShards> shards,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> revision,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<MachineCode.Schema>> schemas) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<MachineCode.Schema>> schemas,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> diverged) {
         /** The replica of a node that declares no shards. */
         public Replica(
                 long quotaBytes,
@@ -118,6 +120,7 @@ public record Hello(
                     versions,
                     diskQuota,
                     machines,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());

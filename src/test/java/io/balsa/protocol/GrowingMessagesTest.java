@@ -37,6 +37,7 @@ final class GrowingMessagesTest {
             "Hello.replica.shards.led.0.position",
             "Hello.replica.revision",
             "Hello.replica.schemas",
+            "Hello.replica.diverged",
             "Hello.replica.shards.machines",
             "Hello.replica.shards.led.0.replaying",
             "Hello.replica.shards.led.0.obstacle",

@@ -273,6 +273,7 @@ final class SampleMessages {
                 Optional.of(List.of("queue")),
                 Optional.of(SHARDS),
                 Optional.of(3L),
-                Optional.of(CODE.schemas()));
+                Optional.of(CODE.schemas()),
+                Optional.of(true));
     }
 }

@@ -18,6 +18,7 @@ final class DigestCheck {
     private final Suspension suspension;
     private final Differences differences = new Differences();
     private Local.Digested digested = NONE;
+    private boolean divergedAsLearner;
 
     DigestCheck(Node node, PeerReplicas others, Suspension suspension) {
         this.node = node;
@@ -28,6 +29,11 @@ final class DigestCheck {
     /** This server's newest digests. */
     Local.Digested digested() {
         return digested;
+    }
+
+    /** A refill does not change the code that has built the wrong state, so this lasts until a restart. */
+    boolean hasDivergedAsLearner() {
+        return divergedAsLearner;
     }
 
     Differences differences() {
@@ -54,8 +60,12 @@ final class DigestCheck {
         comparison
                 .opposingMajority(
                         node.configuration(), node.settings().replica().trustSnapshots())
-                .ifPresent(majority -> suspension.begin(
-                        "its state at index " + comparison.index() + " is not that of the majority " + majority));
+                .ifPresent(majority -> {
+                    divergedAsLearner |= suspension.reason().isEmpty()
+                            && node.configuration().isLearner(node.id());
+                    suspension.begin(
+                            "its state at index " + comparison.index() + " is not that of the majority " + majority);
+                });
     }
 
     Optional<Alarm> alarm() {

@@ -89,6 +89,9 @@ final class LearnerCheck {
             return Optional.of(
                     "the state of " + learner + " is not that of the voters; start it with their code, and run "
                             + node.command("refill " + learner));
+        } else if (other.diverged().orElse(false)) {
+            return Optional.of(learner
+                    + " still runs the code that has built another state; restart it with the code of the voters");
         } else if (judge(learner) == DigestRounds.Verdict.VOTERS_DIFFER) {
             return Optional.of(learner + " cannot be compared, because no majority of the voters has one state; run "
                     + node.command("verify") + ", and refill the wrong ones");

@@ -210,7 +210,8 @@ public final class LocalReplica implements Replica {
                 Optional.of(machines.code().machines()),
                 placement.declared(),
                 placement.savedRevision(),
-                Optional.of(machines.code().schemas()));
+                Optional.of(machines.code().schemas()),
+                digestCheck.hasDivergedAsLearner() ? Optional.of(true) : Optional.empty());
     }
 
     @Override

@@ -114,6 +114,7 @@ final class Refill {
             return "wait for the leader's snapshot, which replaces the state, and check this disk; if no other voter"
                     + " has a sound state, restore a backup";
         }
-        return isUnderWay() ? "wait for the leader's snapshot" : "run " + node.command("refill " + node.id());
+        String first = node.configuration().isLearner(node.id()) ? "start it with the code of the voters, and " : "";
+        return isUnderWay() ? "wait for the leader's snapshot" : first + "run " + node.command("refill " + node.id());
     }
 }

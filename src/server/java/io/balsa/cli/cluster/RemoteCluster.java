@@ -90,7 +90,9 @@ public final class RemoteCluster implements Cluster {
     @Override
     public void requireKeyValues() {
         if (!hasKeyValues && !Blocking.await(isKeyValues(connection()))) {
-            throw Failure.otherMachine("the main machine of this cluster is not the key-value store; nothing was done");
+            String group = clusterAddresses.target().group();
+            throw Failure.otherMachine("the main machine of " + (ShardSet.mayBeShard(group) ? group : "this cluster")
+                    + " is not the key-value store; nothing was done");
         }
         hasKeyValues = true;
     }

@@ -154,7 +154,8 @@ public final class Failure extends RuntimeException {
 
     private static Failure of(MachineRefusal refusal) {
         String message = refusal.getMessage();
-        Advice naming = Advice.run("status lists the typed machines; --machine NAME names another than the main one");
+        Advice naming = Advice.run("status lists the typed machines; --machine NAME names another than the main one,"
+                + " and --group a shard");
         return switch (refusal.kind()) {
             case MALFORMED -> usage(message, "correct it; in a shell, put JSON between single quotation marks");
             case NO_MACHINE, NOT_TYPED -> usage(message, naming);

@@ -99,6 +99,14 @@ final class OneAdministrationIT {
         awaitAtLeader(alarms -> !alarms.contains(Alarm.MACHINES_DIFFER));
         assertPromotionIsRefused("the state of node-2 is not that of the voters");
 
+        // A refill makes the state equal, but only until the next command.
+        Waiting.await("node-2 is suspended", () -> Waiting.join(admin().status())
+                .toString()
+                .contains("code of the voters, and run client.sh refill"));
+        Waiting.join(admin().refill("node-2", WAIT));
+        assertThat(Waiting.join(admin().verify(WAIT)).isSound()).isTrue();
+        assertPromotionIsRefused("node-2 still runs the code that has built another state");
+
         nodes.crash(2);
         nodes.start(2, joining, new Orders());
         Waiting.join(admin().refill("node-2", WAIT));

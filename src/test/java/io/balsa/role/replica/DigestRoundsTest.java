@@ -50,7 +50,8 @@ final class DigestRoundsTest {
                         Optional.of(List.of()),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(List.of())));
+                        Optional.of(List.of()),
+                        Optional.empty()));
     }
 
     private Verdict verdict(NodeId... unsound) {

@@ -1,0 +1,19 @@
+package io.balsa.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+final class ShardsPageTest {
+    /** A routing key is not a namespace: tenants of one shard would read and delete each other's keys. */
+    @Test
+    void eachExampleHasItsTenantInTheNameOfItsKeyOrMap() throws IOException {
+        Pattern name = Pattern.compile("(?:accounts/acme put |accounts/acme/api/v1/kv/|\\.map\\(\")(\\S+)");
+
+        assertThat(name.matcher(SitePages.read("shards.md")).results().map(example -> example.group(1)))
+                .hasSize(3)
+                .allMatch(key -> key.startsWith("acme"));
+    }
+}
