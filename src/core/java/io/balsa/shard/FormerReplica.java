@@ -96,6 +96,6 @@ final class FormerReplica {
                 || own.contains(Alarm.REPLICAS_DIFFER)
                 || own.contains(Alarm.POISON_COMMAND)
                 || host.codeDifference(leader.sender().from()).isPresent();
-        return differs && !own.contains(Alarm.REPLICA_SUSPENDED);
+        return differs && !node.log().isEmpty() && !own.contains(Alarm.REPLICA_SUSPENDED);
     }
 }

@@ -145,12 +145,13 @@ final class ShardReplica implements Placement {
      */
     @Override
     public boolean mayReplicateTo(NodeId member) {
+        boolean hasOrder = node.peers()
+                .lastHello(member)
+                .flatMap(Hello::replica)
+                .filter(learner -> hasSaved(learner, order()))
+                .isPresent();
         return unsupportedBy(member).isEmpty()
-                && node.peers()
-                        .lastHello(member)
-                        .flatMap(Hello::replica)
-                        .filter(learner -> hasSaved(learner, order()))
-                        .isPresent();
+                && (hasOrder || !node.configuration().isLearner(member));
     }
 
     private static boolean hasSaved(Hello.Replica learner, ShardOrder order) {

@@ -3,9 +3,11 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.Entries;
 import io.balsa.model.ShardSet;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.reply.Alarm;
@@ -18,6 +20,7 @@ import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -218,5 +221,25 @@ final class ShardGuardsTest {
         operator.awaitRest();
 
         assertThat(replicas).allMatch(drained -> drained.storedShards().isEmpty());
+    }
+
+    /** A leader goes on sending to a removed member for a moment. */
+    @Test
+    void aLearnerWithOtherRecordsGetsNoEntriesWhenItsMoveIsTakenBack() {
+        operator.moveToOtherCode(target, ShardCode.OTHER_RECORDS, leaving);
+        cluster.load(LONG_ENOUGH);
+        List<Entries> received = new ArrayList<>();
+        target.drop(message -> message instanceof AppendEntries.Request append
+                && append.sender().group().equals(SHARD)
+                && !received.add(append.entries()));
+
+        operator.ask(
+                MAIN,
+                new AdminQuestion.MoveShards(
+                        List.of(target.id().name()), List.of(leaving.id().name()), false));
+        operator.awaitRest();
+
+        assertThat(received).isNotEmpty().allMatch(Entries::isEmpty);
+        assertThat(target.setAside()).isEmpty();
     }
 }

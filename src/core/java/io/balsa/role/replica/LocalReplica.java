@@ -141,8 +141,7 @@ public final class LocalReplica implements Replica {
 
     @Override
     public boolean mayReplicateTo(NodeId member) {
-        return !node.configuration().isLearner(member)
-                || (placement.mayReplicateTo(member) && machines.mayGetLog(member));
+        return node.configuration().isVoter(member) || (placement.mayReplicateTo(member) && machines.mayGetLog(member));
     }
 
     @Override

@@ -39,7 +39,8 @@ public interface Placement {
         return true;
     }
 
-    default boolean mayReplicateTo(NodeId learner) {
+    /** Whether a learner, or a server that has just been removed, may get entries. */
+    default boolean mayReplicateTo(NodeId server) {
         return true;
     }
 
