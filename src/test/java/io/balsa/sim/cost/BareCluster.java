@@ -5,6 +5,7 @@ import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.Settings;
+import io.balsa.machine.StateMachine;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -51,6 +53,8 @@ final class BareCluster {
     private final TreeMap<NodeId, Server> servers = new TreeMap<>();
     private final RequestQueue requestQueue =
             new RequestQueue(SETTINGS, () -> environment.runtime().nanos());
+    private final Supplier<StateMachine> machines;
+    private final Supplier<byte[]> commands;
     private long answered;
     private long failed;
 
@@ -62,7 +66,9 @@ final class BareCluster {
     }
 
     /** Creates the cluster; its servers have elected a leader, and the client has a session. */
-    BareCluster() {
+    BareCluster(Supplier<StateMachine> machines, Supplier<byte[]> commands) {
+        this.machines = machines;
+        this.commands = commands;
         configuration.members().keySet().forEach(this::boot);
         environment.system().boot(CLIENT.name(), this::client, ref -> {});
         until(() -> servers.values().stream().anyMatch(server -> server.view.isLeader()));
@@ -70,23 +76,23 @@ final class BareCluster {
     }
 
     /**
-     * Runs commands of 100 bytes each.
+     * Runs so many commands.
      *
      * @param inFlight how many at a time
      * @return the cost of one command, for all servers and the client together
      */
-    Cost run(int commands, int inFlight) {
+    Cost run(int count, int inFlight) {
         Cost.Sum before = sum();
-        long end = answered + commands;
+        long end = answered + count;
         for (int loop = 0; loop < inFlight; loop++) {
             submit(end - inFlight);
         }
         until(() -> answered == end);
-        return sum().since(before).per(commands);
+        return sum().since(before).per(count);
     }
 
     private void submit(long lastToFollow) {
-        requestQueue.submit(new byte[100]).whenComplete((applied, failure) -> {
+        requestQueue.submit(commands.get()).whenComplete((applied, failure) -> {
             answered++;
             failed += failure == null ? 0 : 1;
             if (answered <= lastToFollow) {
@@ -134,11 +140,11 @@ final class BareCluster {
                 (peer, address, context) -> link(process, id, peer),
                 () -> environment.runtime().nanos(),
                 new SplittableRandom(id.name().hashCode()),
-                new NoState(),
+                machines.get(),
                 servers.get(id).view,
                 inspection -> {},
                 Trace.NONE,
-                () -> SimEnvironment.WALL_CLOCK_AT_START,
+                environment::wallMillis,
                 Engine.Provider.onClassPath()));
     }
 

@@ -3,9 +3,12 @@ package io.balsa.sim.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.balsa.example.Bank;
+import io.balsa.it.fixture.Orders;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -63,7 +66,24 @@ final class CostTest {
     @ParameterizedTest
     @MethodSource("loads")
     void aCommandCostsNoMoreThanItDid(Load load) {
-        BareCluster cluster = new BareCluster();
+        check(load, new BareCluster(NoState::new, () -> new byte[100]));
+    }
+
+    /** The bank has no effects, and each order emits an event. Neither may pay for dates. */
+    @Test
+    void aTypedCommandCostsNoMoreThanItDid() {
+        byte[] transfer = new Bank().encode(new Bank.Transfer("ann", "ann", 1));
+        byte[] order = new Orders().encode(new Orders.Order(10));
+        assertAll(
+                () -> check(
+                        new Load(48, new Cost(9_100, 0.697, 0.111, 0.1135, 0.125, 0.063)),
+                        new BareCluster(Bank::new, transfer::clone)),
+                () -> check(
+                        new Load(48, new Cost(18_200, 0.697, 0.111, 0.1135, 0.125, 0.063)),
+                        new BareCluster(Orders::new, order::clone)));
+    }
+
+    private static void check(Load load, BareCluster cluster) {
         cluster.run(WARM_UP, load.inFlight);
 
         Cost cost = cluster.run(COMMANDS, load.inFlight);
