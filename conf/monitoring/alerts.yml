@@ -66,6 +66,41 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps the folder of a shard that has moved away"
           description: "It takes disk space until you delete it. Run: client.sh diagnose."
+      - alert: BalsaReaderBehind
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group, machine, reader) (raft_reader_lag_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The reader {{ $labels.reader }} is behind in group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }}"
+          description: "Its events will fill the quota. Start it, or remove it with: client.sh readers remove."
+      - alert: BalsaReaderStuck
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="reader-stuck"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A reader does not get past an event in group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }}"
+          description: "Its handler fails or hangs. Run: client.sh diagnose."
+      - alert: BalsaStashFull
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="stash-full"}) == 1
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "Commands cannot wait in group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }}"
+          description: "Too many wait, or their replies are not fetched. Run: client.sh diagnose."
+      - alert: BalsaTimersOverdue
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="timers-overdue"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A timer is overdue in group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }}"
+          description: "It waits for room in the quota, or a skip has set it aside. Run: client.sh diagnose."
+      - alert: BalsaClockDiffers
+        expr: max without (group, exported_group) (raft_alarm{alarm="clock-differs"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the date of its cluster"
+          description: "With a second wrong clock, timers may fire at the wrong date. Run: client.sh diagnose."
       - alert: BalsaLeaderUnknown
         expr: raft_leader_known == 0
         for: 30s

@@ -439,3 +439,19 @@ tests:
             exp_annotations:
               summary: No node leads group main of cluster a
               description: 'Nothing is committed until a majority of the nodes runs. Run: client.sh diagnose.'
+
+  - name: a reader that is behind in a shard is named once, and one that keeps up is not
+    interval: 1m
+    input_series:
+      - {series: 'raft_reader_lag_seconds{job="balsa",instance="a1",cluster="a",group="s-0",machine="q",reader="mail"}', values: '0+60x30'}
+      - {series: 'raft_reader_lag_seconds{job="balsa",instance="a2",cluster="a",group="s-0",machine="q",reader="mail"}', values: '0+60x30'}
+      - {series: 'raft_reader_lag_seconds{job="balsa",instance="a1",cluster="a",group="s-0",machine="q",reader="view"}', values: '2x30'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: BalsaReaderBehind, exp_alerts: []}
+      - eval_time: 22m
+        alertname: BalsaReaderBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, cluster: a, group: s-0, machine: q, reader: mail}
+            exp_annotations:
+              summary: The reader mail is behind in group s-0 of cluster a
+              description: 'Its events will fill the quota. Start it, or remove it with: client.sh readers remove.'

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -107,7 +108,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
      */
     public static Raft start(
             Config config, StateMachine machine, Map<String, Supplier<? extends StateMachine>> shards) {
-        return start(NodeConfig.of(config), machine, Optional.empty(), shards);
+        return start(NodeConfig.of(config), machine, Optional.empty(), shards, System::currentTimeMillis);
     }
 
     /**
@@ -117,14 +118,15 @@ public final class Raft implements BalsaClient, AutoCloseable {
      */
     @InternalApi
     public static Raft start(NodeConfig node, StateMachine machine, Optional<Consumer<RaftEvent>> listener) {
-        return start(node, machine, listener, Map.of());
+        return start(node, machine, listener, Map.of(), System::currentTimeMillis);
     }
 
     private static Raft start(
             NodeConfig node,
             StateMachine machine,
             Optional<Consumer<RaftEvent>> listener,
-            Map<String, Supplier<? extends StateMachine>> ofShards) {
+            Map<String, Supplier<? extends StateMachine>> ofShards,
+            LongSupplier wallMillis) {
         node.requireKeys();
         LocalShards shards = new ConfiguredShards(node, "on the class path").with(ofShards);
         new ConfiguredMachines(node.actorSystemConfig())
@@ -133,7 +135,8 @@ public final class Raft implements BalsaClient, AutoCloseable {
                         .warn("{} is ignored, because this program passes other state machines to its node", key));
         Optional<HttpProvider> http = http(node);
         Config network = NetworkSettings.ofNode(node, http.isPresent(), ListeningAddress.TIMEOUT);
-        Environment environment = Environment.production(node.settings(), CoordinationMachines.beside(machine));
+        Environment environment = Environment.production(node.settings(), CoordinationMachines.beside(machine))
+                .withWallClock(wallMillis);
         RequestQueue requestQueue = new RequestQueue(node.client(), System::nanoTime);
         Guardian.Setup setup = new Guardian.Setup(
                 node,
@@ -148,6 +151,12 @@ public final class Raft implements BalsaClient, AutoCloseable {
         }
         raft.awaitRecovery();
         return raft;
+    }
+
+    /** Starts a node of a test, whose wall clock shows these milliseconds since 1970. */
+    @InternalApi
+    public static Raft startWithClock(Config config, StateMachine machine, LongSupplier wallMillis) {
+        return start(NodeConfig.of(config), machine, Optional.empty(), Map.of(), wallMillis);
     }
 
     private static CompletableFuture<Connection> connect(
@@ -278,5 +287,11 @@ public final class Raft implements BalsaClient, AutoCloseable {
             close();
             throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
         }
+    }
+
+    @InternalApi
+    @Override
+    public BalsaClient bypassingCallbacks() {
+        return connection().bypassingCallbacks();
     }
 }

@@ -151,7 +151,10 @@
  *                                               in a client, client.delivery.UrgentRequests
  *   a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
  *                                               or a stage of it
- *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor, pekko.NamedReader
+ *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor
+ *   one instance of a reader gets the events    coordination.ReaderInstance, coordination.HandlerLoop
+ *   the date reaches a handler                  role.replica.VoterClocks, role.replica.DateStamps; typed.effect.LogDate
+ *   the wait of a dead client ends              typed.effect.WaiterLeases; role.replica.AbandonedWaiters
  *   a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks
  *
  * Processes, threads and security

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -86,5 +87,11 @@ public interface BalsaClient extends ConnectionSource {
     /** Returns the administration of the cluster: status, members, leadership and snapshots. */
     default Admin admin() {
         return new Admin(connection());
+    }
+
+    /** Returns this client with stages that complete whatever the callbacks of the program do, for Balsa's own code. */
+    @InternalApi
+    default BalsaClient bypassingCallbacks() {
+        return this;
     }
 }

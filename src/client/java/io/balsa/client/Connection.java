@@ -293,4 +293,10 @@ public final class Connection implements BalsaClient, AutoCloseable {
     public CompletionStage<AdminReply.MembersChanged> changeMembers(String endpoint, Members members) {
         return admin().nodes().changeMembers(endpoint, members);
     }
+
+    @InternalApi
+    @Override
+    public BalsaClient bypassingCallbacks() {
+        return runtime.direct();
+    }
 }

@@ -299,4 +299,9 @@ public final class ConnectionRuntime {
         }
         return futures.open(command, cutOff);
     }
+
+    /** Returns the group of this connection, if it is a shard. */
+    public Optional<String> shard() {
+        return Optional.of(requestQueue.target().group()).filter(ShardSet::mayBeShard);
+    }
 }

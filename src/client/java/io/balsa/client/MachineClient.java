@@ -113,4 +113,10 @@ public final class MachineClient implements BalsaClient {
         }
         return answer;
     }
+
+    @InternalApi
+    @Override
+    public BalsaClient bypassingCallbacks() {
+        return connection.runtime().direct().machine(name);
+    }
 }

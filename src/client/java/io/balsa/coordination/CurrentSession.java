@@ -28,6 +28,7 @@ final class CurrentSession {
     private final List<Consumer<String>> onLost = new CopyOnWriteArrayList<>();
     private Optional<CompletableFuture<KeptSession>> current = Optional.empty();
     private volatile boolean closed;
+    private volatile boolean logsLoss = true;
 
     CurrentSession(Connection connection, Duration timeToLive, Duration renewalInterval, Listeners listeners) {
         this.connection = connection;
@@ -38,6 +39,11 @@ final class CurrentSession {
 
     Duration timeToLive() {
         return timeToLive;
+    }
+
+    /** For a session whose owner reports the loss in its own words. */
+    void logNoLoss() {
+        logsLoss = false;
     }
 
     /** Calls a listener of the program for each session that is lost. */
@@ -82,7 +88,9 @@ final class CurrentSession {
         }
         onLost.forEach(listener -> listeners.start("a listener of Coordination.onLost", () -> listener.accept(reason)));
         String result = connection.isClosed() ? AFTER_CLOSE : AFTER_LOSS;
-        listeners.start("the log", () -> LOG.warn("the session is lost: {}. {}", reason, result));
+        if (logsLoss) {
+            listeners.start("the log", () -> LOG.warn("the session is lost: {}. {}", reason, result));
+        }
     }
 
     private static boolean hasEnded(CompletableFuture<KeptSession> session) {

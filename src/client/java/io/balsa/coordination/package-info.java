@@ -9,5 +9,8 @@
  * <p>Inside, each request is an {@code Operation}: a stage on Balsa's own threads, for which the blocking methods only
  * wait. {@code Acquisition} gets permits, {@code CurrentSession} replaces a lost session, and {@code Listeners} runs
  * the code of the program. That code never runs where a session is renewed or its loss is noticed (decision 31).
+ *
+ * <p>An {@link io.balsa.coordination.EventReader} joins an election with the events of a typed state machine. Its
+ * {@code ReaderInstance} also serves subscriber actors and streams.
  */
 package io.balsa.coordination;

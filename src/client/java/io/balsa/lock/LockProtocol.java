@@ -10,6 +10,9 @@ public final class LockProtocol {
     /** The name under which every node hosts the lock machine. */
     public static final String MACHINE = "balsa.locks";
 
+    /** The names of the elections of readers of events begin with this. */
+    public static final String OF_READERS = "balsa.readers/";
+
     private LockProtocol() {}
 
     /**

@@ -22,6 +22,7 @@ import java.util.TreeMap;
  *     1
  * @param diskQuota how large the state on disk may grow
  * @param sharding for Balsa's own use
+ * @param skipCauses for Balsa's own use
  */
 @LowLevel
 public record Decisions(
@@ -31,7 +32,8 @@ public record Decisions(
         List<Long> skipped,
         SortedMap<String, Integer> versions,
         DiskQuota diskQuota,
-        Sharding sharding) {
+        Sharding sharding,
+        List<SkipCause> skipCauses) {
     /** The decisions of a new cluster, and of every cluster below format level 4. */
     public static final Decisions NONE = new Decisions(0, 0, false, List.of());
 
@@ -40,6 +42,10 @@ public record Decisions(
     @InternalApi
     public Decisions {
         skipped = List.copyOf(skipped);
+        List<Long> indexes = skipped;
+        skipCauses = skipCauses.stream()
+                .filter(cause -> indexes.contains(cause.index()))
+                .toList();
         SortedMap<String, Integer> above = new TreeMap<>(versions);
         above.values().removeIf(version -> version <= 1);
         versions = Collections.unmodifiableSortedMap(above);
@@ -53,7 +59,7 @@ public record Decisions(
             List<Long> skipped,
             SortedMap<String, Integer> versions,
             DiskQuota diskQuota) {
-        this(quotaBytes, generation, restored, skipped, versions, diskQuota, Sharding.NONE);
+        this(quotaBytes, generation, restored, skipped, versions, diskQuota, Sharding.NONE, List.of());
     }
 
     /** Decisions without state on disk. */
@@ -80,24 +86,24 @@ public record Decisions(
     public Decisions playing(String machine, int version) {
         SortedMap<String, Integer> next = new TreeMap<>(versions);
         next.put(machine, version);
-        return new Decisions(quotaBytes, generation, restored, skipped, next, diskQuota, sharding);
+        return new Decisions(quotaBytes, generation, restored, skipped, next, diskQuota, sharding, skipCauses);
     }
 
     public Decisions withQuota(long bytes) {
-        return new Decisions(bytes, generation, restored, skipped, versions, diskQuota, sharding);
+        return new Decisions(bytes, generation, restored, skipped, versions, diskQuota, sharding, skipCauses);
     }
 
     public Decisions withDiskQuota(DiskQuota next) {
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, next, sharding);
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, next, sharding, skipCauses);
     }
 
     /** The same decisions in a log that was restored or recovered by force. */
     public Decisions afterRestore() {
-        return new Decisions(quotaBytes, generation, true, skipped, versions, diskQuota, sharding);
+        return new Decisions(quotaBytes, generation, true, skipped, versions, diskQuota, sharding, skipCauses);
     }
 
     public Decisions inGeneration(long next) {
-        return new Decisions(quotaBytes, next, false, skipped, versions, diskQuota, sharding);
+        return new Decisions(quotaBytes, next, false, skipped, versions, diskQuota, sharding, skipCauses);
     }
 
     /** The same decisions, with one more command that no replica applies. */
@@ -105,7 +111,7 @@ public record Decisions(
         List<Long> more = new ArrayList<>(skipped);
         more.add(index);
         List<Long> last = more.subList(Math.max(0, more.size() - MAX_SKIPPED), more.size());
-        return new Decisions(quotaBytes, generation, restored, last, versions, diskQuota, sharding);
+        return new Decisions(quotaBytes, generation, restored, last, versions, diskQuota, sharding, skipCauses);
     }
 
     @InternalApi
@@ -117,7 +123,21 @@ public record Decisions(
     /** The same decisions, with others about shards. These need format level 5. */
     @InternalApi
     public Decisions with(Sharding next) {
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, next);
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, next, skipCauses);
+    }
+
+    @InternalApi
+    @Override
+    public List<SkipCause> skipCauses() {
+        return skipCauses;
+    }
+
+    /** The same decisions, with the cause of one of their skips. It needs format level 6. */
+    @InternalApi
+    public Decisions with(SkipCause cause) {
+        List<SkipCause> more = new ArrayList<>(skipCauses);
+        more.add(cause);
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, sharding, more);
     }
 
     /** Names shards only if there are any, because this text is in the log of every cluster. */

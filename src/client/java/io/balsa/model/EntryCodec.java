@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,6 +46,9 @@ final class EntryCodec {
      * they do not know, and pass over bytes at the end.
      */
     private static final byte VERIFY = 1;
+
+    /** Follows {@link #NO_OP} in the same way, before a {@link DateStamp}. */
+    private static final byte DATE = 2;
 
     static final int MAX_VARINT_BYTES = 10;
 
@@ -155,19 +159,28 @@ final class EntryCodec {
             out.put(NO_OP).put(VERIFY);
         } else {
             out.put(NO_OP);
+            ((Payload.NoOp) payload).date().ifPresent(stamp -> out.put(DATE).put(stamp.encode()));
         }
     }
 
     private static Payload readPayload(ByteBuffer in) {
         byte kind = in.get();
         return switch (kind) {
-            case NO_OP -> in.hasRemaining() && in.get() == VERIFY ? new Payload.Verify() : new Payload.NoOp();
+            case NO_OP -> readNoOp(in);
             case COMMAND -> readCommand(in);
             case OPEN_SESSION -> readOpenSession(0, in);
             case OPEN_NAMED_SESSION -> readOpenSession(readNumber(in), in);
             case CLOSE_SESSION -> new Payload.CloseSession(readNumber(in));
             case RECONFIGURE -> new Payload.Reconfigure(readConfiguration(in));
             default -> throw new IllegalArgumentException("unknown kind of entry " + kind);
+        };
+    }
+
+    private static Payload readNoOp(ByteBuffer in) {
+        return switch (in.hasRemaining() ? in.get() : NO_OP) {
+            case VERIFY -> new Payload.Verify();
+            case DATE -> new Payload.NoOp(Optional.of(DateStamp.read(in)));
+            default -> new Payload.NoOp();
         };
     }
 
@@ -210,7 +223,7 @@ final class EntryCodec {
             bound += 2 * MAX_VARINT_BYTES + 3 * machine.length();
         }
         bound += ShardingCodec.bound(configuration.decisions().sharding());
-        return bound + (10 + configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
+        return bound + (11 + 3 * configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
     }
 
     private static void writeConfiguration(Configuration configuration, ByteBuffer out) {
@@ -242,7 +255,8 @@ final class EntryCodec {
         writeNumber(decisions.restored() ? 1 : 0, out);
         writeNumber(decisions.skipped().size(), out);
         decisions.skipped().forEach(index -> writeNumber(index, out));
-        boolean withShards = !decisions.sharding().equals(Sharding.NONE);
+        boolean withShards =
+                !decisions.skipCauses().isEmpty() || !decisions.sharding().equals(Sharding.NONE);
         boolean withDiskQuota = withShards || !decisions.diskQuota().equals(DiskQuota.NONE);
         if (withDiskQuota || !decisions.versions().isEmpty()) {
             writeNumber(decisions.versions().size(), out);
@@ -257,6 +271,9 @@ final class EntryCodec {
         }
         if (withShards) {
             ShardingCodec.write(decisions.sharding(), out);
+        }
+        if (!decisions.skipCauses().isEmpty()) {
+            ShardingCodec.writeList(decisions.skipCauses(), SkipCause::write, out);
         }
     }
 
@@ -277,7 +294,8 @@ final class EntryCodec {
         }
         DiskQuota onDisk = in.hasRemaining() ? new DiskQuota(readNumber(in), readNumber(in) != 0) : DiskQuota.NONE;
         Sharding sharding = in.hasRemaining() ? ShardingCodec.read(in) : Sharding.NONE;
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, sharding);
+        List<SkipCause> causes = in.hasRemaining() ? ShardingCodec.readList(SkipCause::read, in) : List.of();
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, sharding, causes);
     }
 
     private static Configuration readConfiguration(ByteBuffer in) {

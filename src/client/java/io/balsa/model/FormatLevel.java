@@ -36,8 +36,14 @@ public final class FormatLevel {
      */
     public static final int FIFTH = 5;
 
+    /**
+     * Typed state machines keep the date, and know which waits were cut short, which replies were delivered, and which
+     * readers are new or stuck. A skip may name a timer. The election of a reader is exempt from the quota.
+     */
+    public static final int SIXTH = 6;
+
     /** The newest level that this version can read. */
-    public static final int NEWEST = FIFTH;
+    public static final int NEWEST = SIXTH;
 
     private FormatLevel() {}
 }

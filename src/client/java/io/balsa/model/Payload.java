@@ -1,13 +1,39 @@
 package io.balsa.model;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
+import java.util.Optional;
 
 /** The content of an entry. Each kind has a number that is part of the format on the wire and on disk. */
 @LowLevel
 public sealed interface Payload {
 
-    /** The first entry of every leader's term. When it is committed, so are all entries before it (§8, §5.4.2). */
-    record NoOp() implements Payload {}
+    /**
+     * The first entry of every leader's term. When it is committed, so are all entries before it (§8, §5.4.2). A leader
+     * also appends one to bring the log time or the date into the log.
+     *
+     * @param date for Balsa's own use
+     */
+    record NoOp(Optional<DateStamp> date) implements Payload {
+        @InternalApi
+        public NoOp {}
+
+        /** An entry without a date. */
+        public NoOp() {
+            this(Optional.empty());
+        }
+
+        @InternalApi
+        @Override
+        public Optional<DateStamp> date() {
+            return date;
+        }
+
+        @Override
+        public String toString() {
+            return "NoOp[" + date.map(DateStamp::toString).orElse("") + "]";
+        }
+    }
 
     /**
      * A command for the state machine.

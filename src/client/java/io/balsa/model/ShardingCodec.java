@@ -102,12 +102,12 @@ final class ShardingCodec {
         return NodeId.of(EntryCodec.readText(in));
     }
 
-    private static <T> void writeList(Collection<T> items, BiConsumer<T, ByteBuffer> writer, ByteBuffer out) {
+    static <T> void writeList(Collection<T> items, BiConsumer<T, ByteBuffer> writer, ByteBuffer out) {
         EntryCodec.writeNumber(items.size(), out);
         items.forEach(item -> writer.accept(item, out));
     }
 
-    private static <T> List<T> readList(Function<ByteBuffer, T> reader, ByteBuffer in) {
+    static <T> List<T> readList(Function<ByteBuffer, T> reader, ByteBuffer in) {
         List<T> items = new ArrayList<>();
         for (long left = EntryCodec.readNumber(in); left > 0; left--) {
             items.add(reader.apply(in));

@@ -49,7 +49,8 @@ public final class EncodedClient {
 
     /**
      * Applies a command, and waits for its reply also if the machine stashes it. When the program cancels or completes
-     * the result before, the command is taken from the stash.
+     * the result before, the command is taken from the stash. The reply may be marked as {@link
+     * io.balsa.typed.protocol.CutShort}.
      */
     public <R> CompletableFuture<R> submit(byte[] command, Function<Applied, R> decode) {
         return replyTo(commands.apply(command), false, decode);
@@ -59,7 +60,7 @@ public final class EncodedClient {
      * Does {@link #submit} for a command that the caller has sent.
      *
      * @param mayBeRepeated whether another client may send the same session and sequence. The cluster then keeps the
-     *     answer to a stashed command until its time is over
+     *     answer to a stashed command for a minute, unless it has arrived here and its room is needed
      */
     public CompletableFuture<Applied> replyTo(CompletionStage<Applied> sent, boolean mayBeRepeated) {
         return replyTo(sent, mayBeRepeated, applied -> applied);
@@ -83,11 +84,15 @@ public final class EncodedClient {
         Future<?> unused = result.whenComplete((reply, failure) -> {
             if (!answer.isDone() || answer.isCompletedExceptionally()) {
                 releases.withdraw(stashed.ticket(), keepsAnswer);
-            } else if (!keepsAnswer) {
-                releases.answered(stashed.ticket(), answer.join().reply().length);
             }
         });
-        return answer;
+        return answer.thenApply(
+                applied -> { // before the program gets it, because that may close its client next
+                    if (!result.isDone()) {
+                        releases.answered(stashed.ticket(), applied.reply().length, keepsAnswer);
+                    }
+                    return applied;
+                });
     }
 
     /** Returns whether a reply says that the machine cannot read the request. */
@@ -101,15 +106,40 @@ public final class EncodedClient {
     }
 
     /** Does {@link TypedClient#await}. */
-    public CompletionStage<Applied> await(byte[] query, Duration wait) {
-        return client.await(WaitingQuery.of(query), wait).thenApply(applied -> {
-            if (WaitingQuery.isNoCondition(applied.reply())) {
-                throw new RefusedException(
-                        Refusal.UNSUPPORTED,
-                        "the machine does not say what " + RequestFormat.nameIn(query)
-                                + " waits for: add readyWhen to its handlers, or read without waiting");
-            }
-            return applied;
-        });
+    public <R> CompletionStage<R> await(byte[] query, Duration wait, Function<Applied, R> decode) {
+        CompletableFuture<R> result = client.connection().runtime().newStage();
+        awaitUntil(query, Polling.endOf(wait), decode, result);
+        return result;
+    }
+
+    /** A leader lets a query wait for five minutes at most, and not at all while too many do. So it is repeated. */
+    private <R> void awaitUntil(byte[] query, long end, Function<Applied, R> decode, CompletableFuture<R> result) {
+        long askedAt = System.nanoTime();
+        boolean isLast = end - askedAt <= 0;
+        Polling.await(
+                        client,
+                        current -> current && !isLast ? WaitingQuery.onlyIfReady(query) : WaitingQuery.of(query),
+                        Duration.ofNanos(Math.max(0, end - askedAt)))
+                .thenAccept(applied -> {
+                    if (!WaitingQuery.isNotReady(applied.reply())) {
+                        result.complete(decode.apply(withCondition(query, applied)));
+                    } else if (!result.isDone()) {
+                        Polling.again(client, askedAt, () -> awaitUntil(query, end, decode, result));
+                    }
+                })
+                .exceptionally(failure -> {
+                    result.completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    private static Applied withCondition(byte[] query, Applied answer) {
+        if (WaitingQuery.isNoCondition(answer.reply())) {
+            throw new RefusedException(
+                    Refusal.UNSUPPORTED,
+                    "the machine does not say what " + RequestFormat.nameIn(query)
+                            + " waits for: add readyWhen to its handlers, or read without waiting");
+        }
+        return answer;
     }
 }

@@ -1,5 +1,13 @@
 package io.balsa.typed;
 
+import io.balsa.InternalApi;
+import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.ReaderReply;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * An event that a handler has emitted, as a reader gets it.
  *
@@ -9,6 +17,65 @@ package io.balsa.typed;
  * @param time the log time of that entry, in milliseconds
  * @param version of the machine that has emitted it
  * @param value the record that the handler has given to {@code thenEmit}
+ * @param dateMillis for Balsa's own use; see {@link #date}
+ * @param source for Balsa's own use; see {@link #bookmark}
  * @param <E> the type of the events
  */
-public record Event<E>(long position, long index, long time, int version, E value) {}
+public record Event<E>(long position, long index, long time, int version, E value, long dateMillis, long source) {
+    @InternalApi
+    public Event {}
+
+    /** An event without a date, for example for a test. */
+    public Event(long position, long index, long time, int version, E value) {
+        this(position, index, time, version, value, ReaderReply.NO_DATE, Bookmark.NO_SOURCE);
+    }
+
+    /** An event with a date, for example for a test. */
+    public Event(long position, long index, long time, int version, E value, Instant date) {
+        this(position, index, time, version, value, date.toEpochMilli(), Bookmark.NO_SOURCE);
+    }
+
+    /** Returns the date at which it was emitted. It may be empty if the cluster was below format level 6 then. */
+    public Optional<Instant> date() {
+        return dateMillis == ReaderReply.NO_DATE ? Optional.empty() : Optional.of(Instant.ofEpochMilli(dateMillis));
+    }
+
+    /**
+     * Returns the text that a reader stores to go on after this event, at most 32 characters of ASCII. Unlike the
+     * position, every other state machine, shard and cluster refuses it. It stays valid through a restore.
+     */
+    public String bookmark() {
+        return new Bookmark(position, source).toString();
+    }
+
+    @InternalApi
+    @Override
+    public long dateMillis() {
+        return dateMillis;
+    }
+
+    @InternalApi
+    @Override
+    public long source() {
+        return source;
+    }
+
+    /** Leaves out the date and the source, so that an event equals one that a test has made without them. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Event<?> event && compared().equals(event.compared());
+    }
+
+    @Override
+    public int hashCode() {
+        return compared().hashCode();
+    }
+
+    private List<Object> compared() {
+        return Arrays.asList(position, index, time, version, value);
+    }
+
+    <T> Event<T> with(T other) {
+        return new Event<>(position, index, time, version, other, dateMillis, source);
+    }
+}

@@ -7,44 +7,39 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.threads.Waits;
+import io.balsa.typed.protocol.Bookmark;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The events of a typed machine for one named reader, each once and in order, from {@link TypedClient#events}. It
  * continues when leaders change or nodes fail.
  *
- * <pre>{@code
- * try (EventSubscription<Dead> dead = queue.events("mail", Dead.class)) {
- *     while (true) {
- *         for (Event<Dead> event : dead.next(Duration.ofMinutes(1)).toCompletableFuture().join()) {
- *             report(event.value());
- *             dead.confirm(event.position());
- *         }
- *     }
- * }
- * }</pre>
+ * <p>Prefer {@link io.balsa.coordination.EventReader}, because this class has two traps. {@link #next} goes on after
+ * the events that it has returned, and a confirmation includes all earlier events. So a loop that catches an exception
+ * and goes on loses events: close the subscription and subscribe again instead. And processes that read under one name
+ * each get every event.
  *
  * <p>The cluster keeps an event until all readers have confirmed it. So a reader that restarts gets the events again
- * that it has handled and not confirmed, with the same positions. Only one process at a time should read under a name.
+ * that it has handled and not confirmed, with the same positions.
  *
  * @param <E> the type of the events
  */
 public final class EventSubscription<E> implements AutoCloseable {
-    /** Longer waits are as good as endless, and would overflow the clock. */
-    private static final long LONGEST_WAIT_NANOS = Long.MAX_VALUE / 2;
 
     private final BalsaClient client;
     private final ReaderRequests requests;
     private final String reader;
-    private final long first;
+    private final Supplier<CompletionStage<Long>> register;
     private final Decoder<E> decoder;
     private final Confirmations confirmations;
+    private final AtomicLong reportedUnreadable = new AtomicLong();
 
     /** Has the position after which this subscription begins. */
     private CompletableFuture<Long> registered;
@@ -53,7 +48,7 @@ public final class EventSubscription<E> implements AutoCloseable {
     private CompletableFuture<List<Event<E>>> stage = CompletableFuture.completedFuture(List.of());
 
     /** The position of the last event that was read before that stage; 0 before the first. */
-    private long read;
+    private Bookmark read = new Bookmark(0, Bookmark.NO_SOURCE);
 
     private boolean closed;
 
@@ -63,16 +58,15 @@ public final class EventSubscription<E> implements AutoCloseable {
         E decode(byte[] event) throws IOException;
     }
 
-    /** @param after a position, or {@link io.balsa.typed.protocol.EffectRequest#CONFIRMED} */
-    @InternalApi
-    public EventSubscription(BalsaClient client, String reader, long after, Decoder<E> decoder) {
+    /** @param register adds the reader, and returns the position after which it goes on */
+    EventSubscription(BalsaClient client, String reader, Supplier<CompletionStage<Long>> register, Decoder<E> decoder) {
         this.client = client;
         this.requests = new ReaderRequests(client);
         this.reader = reader;
-        this.first = after;
+        this.register = register;
         this.decoder = decoder;
         this.confirmations = new Confirmations(client, position -> requests.confirm(reader, position));
-        this.registered = requests.register(reader, after).toCompletableFuture();
+        this.registered = register.get().toCompletableFuture();
     }
 
     /**
@@ -87,13 +81,12 @@ public final class EventSubscription<E> implements AutoCloseable {
      * @throws IllegalStateException when the stage of the last call is still waiting for events
      */
     public CompletionStage<List<Event<E>>> next(Duration wait) {
-        long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(wait), LONGEST_WAIT_NANOS));
-        long until = System.nanoTime() + nanos;
+        long until = Polling.endOf(wait);
         CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
-        long last = replaceStage(fresh);
+        Bookmark last = replaceStage(fresh);
         registration().whenComplete((begin, failure) -> {
             if (failure == null) {
-                ask(Math.max(begin, last), until, fresh);
+                ask(new Bookmark(Math.max(begin, last.position()), last.source()), until, fresh);
             } else {
                 Throwable cause = Waits.causeOf(failure);
                 fresh.completeExceptionally(
@@ -105,30 +98,33 @@ public final class EventSubscription<E> implements AutoCloseable {
         return fresh;
     }
 
-    private synchronized long replaceStage(CompletableFuture<List<Event<E>>> fresh) {
+    private synchronized Bookmark replaceStage(CompletableFuture<List<Event<E>>> fresh) {
         if (!stage.isDone()) {
             throw new IllegalStateException("the stage of an earlier next() is still waiting, and will get the next"
                     + " events: wait for that stage, or cancel it");
         }
         List<Event<E>> taken = stage.isCompletedExceptionally() ? null : stage.join();
         if (taken != null && !taken.isEmpty()) {
-            read = taken.get(taken.size() - 1).position();
+            Event<E> last = taken.get(taken.size() - 1);
+            read = new Bookmark(last.position(), last.source());
         }
         stage = fresh;
         return read;
     }
 
-    private synchronized CompletionStage<Long> registration() {
+    /** Completes when the cluster knows the reader. It tries again if the last attempt has failed. */
+    @InternalApi
+    public synchronized CompletionStage<Long> registration() {
         if (closed) {
             return CompletableFuture.failedFuture(closedException());
         }
         if (registered.isCompletedExceptionally()) {
-            registered = requests.register(reader, first).toCompletableFuture();
+            registered = register.get().toCompletableFuture();
         }
         return registered;
     }
 
-    private void ask(long after, long until, CompletableFuture<List<Event<E>>> result) {
+    private void ask(Bookmark after, long until, CompletableFuture<List<Event<E>>> result) {
         if (result.isDone()) {
             return;
         }
@@ -154,8 +150,7 @@ public final class EventSubscription<E> implements AutoCloseable {
         List<Event<E>> events = new ArrayList<>(encoded.size());
         try {
             for (Event<byte[]> one : encoded) {
-                events.add(new Event<>(
-                        one.position(), one.index(), one.time(), one.version(), decoder.decode(one.value())));
+                events.add(one.with(decoder.decode(one.value())));
             }
         } catch (IOException e) {
             if (events.isEmpty()) {
@@ -165,7 +160,10 @@ public final class EventSubscription<E> implements AutoCloseable {
         return List.copyOf(events);
     }
 
-    private static RefusedException unreadable(Event<byte[]> event, IOException why) {
+    private RefusedException unreadable(Event<byte[]> event, IOException why) {
+        if (reportedUnreadable.getAndSet(event.position()) != event.position()) {
+            requests.reportStuck(reader, event.position(), "it cannot read the record: " + TypedClient.firstLine(why));
+        }
         return new RefusedException(
                 Refusal.FAILED_QUERY,
                 "the event at position " + event.position() + " cannot be read (" + TypedClient.firstLine(why)

@@ -1,11 +1,16 @@
 package io.balsa.typed;
 
+import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** The pace of a client that repeats a waiting query until it has its answer. */
 final class Polling {
@@ -16,6 +21,23 @@ final class Polling {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private Polling() {}
+
+    /**
+     * Sends a waiting query in the form of this version, and in that of 1.1.0 if the state machine refuses it.
+     *
+     * @param query returns the form of this version for true
+     */
+    static CompletionStage<Applied> await(BalsaClient client, Function<Boolean, byte[]> query, Duration wait) {
+        return client.await(query.apply(true), wait)
+                .thenCompose(answer -> RequestFormat.refusedBy(answer.reply()).isPresent()
+                        ? client.await(query.apply(false), wait)
+                        : CompletableFuture.completedFuture(answer));
+    }
+
+    /** Returns the end of a wait by {@link System#nanoTime}. A longer one is as good as endless, and would overflow. */
+    static long endOf(Duration wait) {
+        return System.nanoTime() + Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(wait), Long.MAX_VALUE / 2));
+    }
 
     /** Runs the next query on the thread for callbacks, when the pause since the last one is over. */
     static void again(BalsaClient client, long askedAt, Runnable ask) {

@@ -5,6 +5,7 @@ import io.balsa.InternalApi;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.ReaderList;
 import io.balsa.typed.protocol.ReaderReply;
@@ -37,11 +38,79 @@ public final class ReaderRequests {
     /**
      * Adds a reader unless it exists, and returns the position after which it goes on.
      *
-     * @param after that position, or {@link EffectRequest#CONFIRMED}
+     * @param mayBeNewest whether a new reader may begin after the newest event, with a bare position
      */
-    public CompletionStage<Long> register(String reader, long after) {
+    public CompletionStage<Long> register(String reader, Bookmark after, boolean mayBeNewest) {
+        CompletionStage<Void> checked = after.hasSource() || after.position() <= 0
+                ? requireSource(reader, after)
+                : list().thenAccept(list -> requireNothingSkipped(reader, after.position(), list, mayBeNewest));
+        return checked.thenCompose(own -> registerUnchecked(reader, after.position()));
+    }
+
+    /** Does {@link #register} for a position that is known to be of this state machine. */
+    CompletionStage<Long> registerUnchecked(String reader, long after) {
         return client.submit(new EffectRequest.Register(reader, after).encode())
                 .thenApply(applied -> done(applied, reader, after).position());
+    }
+
+    /** A reader that the state machine does not know has got its position elsewhere, or was removed. */
+    private static void requireNothingSkipped(String reader, long after, Readers list, boolean mayBeNewest) {
+        if (after > list.newest()) { // an event may get that position before the reader is added
+            done(ReaderReply.of(Status.UNKNOWN_POSITION, list.newest()), reader, after);
+        }
+        boolean isKnown = list.readers().stream().anyMatch(known -> known.name().equals(reader));
+        boolean skipsNothing = list.kept() == 0 || after == list.newest() - list.kept();
+        if (!isKnown && !skipsNothing && !(mayBeNewest && after == list.newest())) {
+            throw new RefusedException(
+                    Refusal.OUT_OF_RANGE,
+                    "the state machine has no reader \"" + reader + "\", so the position " + after
+                            + " may be that of another cluster or shard. Begin with 0 to get all events that are"
+                            + " kept. If the position is right, first add the reader without one");
+        }
+    }
+
+    /** Fails unless the reader exists. */
+    public CompletionStage<Void> requireKnown(String reader) {
+        return ask(reader, Long.MAX_VALUE, Duration.ZERO)
+                .thenApply(ReaderRequests::reply)
+                .thenAccept(reply -> {
+                    if (reply.status() == Status.NO_READER) {
+                        done(reply, reader, 0);
+                    }
+                });
+    }
+
+    /** Asks for the events after a position that none has, because each reply names the source. */
+    private CompletionStage<Void> requireSource(String reader, Bookmark bookmark) {
+        return bookmark.hasSource()
+                ? ask(reader, Long.MAX_VALUE, Duration.ZERO)
+                        .thenAccept(applied -> requireSource(reply(applied), reader, bookmark))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private static void requireSource(ReaderReply reply, String reader, Bookmark bookmark) {
+        if (bookmark.hasSource() && bookmark.source() != reply.source()) {
+            throw new RefusedException(
+                    Refusal.OUT_OF_RANGE,
+                    "the bookmark " + bookmark + " of the reader \"" + reader
+                            + "\" belongs to another cluster, shard or"
+                            + " state machine. Check what the reader connects to. If the cluster was set up"
+                            + " anew, begin with 0");
+        }
+    }
+
+    private CompletionStage<Applied> ask(String reader, long after, Duration wait) {
+        return Polling.await(client, dated -> new EffectRequest.ReadEvents(reader, after, 0, dated).encode(), wait);
+    }
+
+    /** Tells operators that a reader does not get past an event. Below format level 6 it has no effect. */
+    public CompletionStage<?> reportStuck(String reader, long position, String problem) {
+        return client.submit(new EffectRequest.Stuck(reader, position, problem).encode());
+    }
+
+    /** Does {@link #confirm(String, long)} unless the bookmark has another source. */
+    public CompletionStage<Long> confirm(String reader, Bookmark handled) {
+        return requireSource(reader, handled).thenCompose(own -> confirm(reader, handled.position()));
     }
 
     /** Returns the position that the reader has confirmed now, which is a later one if it had confirmed that before. */
@@ -50,14 +119,13 @@ public final class ReaderRequests {
                 .thenApply(applied -> done(applied, reader, position).position());
     }
 
-    /**
-     * Returns the next events as soon as there are any. Returns none when the wait is over, and perhaps earlier.
-     *
-     * @param after a position, or {@link EffectRequest#CONFIRMED}
-     */
-    public CompletionStage<List<Event<byte[]>>> read(String reader, long after, Duration wait) {
-        return client.await(new EffectRequest.ReadEvents(reader, after, 0).encode(), wait)
-                .thenCompose(applied -> whole(reader, done(applied, reader, after), new ByteArrayOutputStream()));
+    /** Returns the next events as soon as there are any. Returns none when the wait is over, and perhaps earlier. */
+    public CompletionStage<List<Event<byte[]>>> read(String reader, Bookmark after, Duration wait) {
+        return ask(reader, after.position(), wait).thenCompose(applied -> {
+            ReaderReply reply = reply(applied);
+            requireSource(reply, reader, after);
+            return whole(reader, done(reply, reader, after.position()), new ByteArrayOutputStream());
+        });
     }
 
     /** Fetches the rest of an event that has come in parts. */
@@ -65,13 +133,14 @@ public final class ReaderRequests {
         List<Part> parts = reply.events();
         if (parts.isEmpty() || (begun.size() == 0 && parts.get(0).missing() == 0)) {
             return CompletableFuture.completedFuture(
-                    parts.stream().map(part -> event(part, part.bytes())).toList());
+                    parts.stream().map(part -> event(reply, part, part.bytes())).toList());
         }
         begun.writeBytes(parts.get(0).bytes());
         if (parts.get(0).missing() == 0) {
-            return CompletableFuture.completedFuture(List.of(event(parts.get(0), begun.toByteArray())));
+            return CompletableFuture.completedFuture(List.of(event(reply, parts.get(0), begun.toByteArray())));
         }
-        return client.read(new EffectRequest.ReadEvents(reader, reply.position(), begun.size()).encode())
+        boolean dated = reply.source() != Bookmark.NO_SOURCE;
+        return client.read(new EffectRequest.ReadEvents(reader, reply.position(), begun.size(), dated).encode())
                 .thenCompose(applied -> rest(reader, parts.get(0), done(applied, reader, reply.position()), begun));
     }
 
@@ -82,8 +151,9 @@ public final class ReaderRequests {
         return isSame ? whole(reader, reply, begun) : CompletableFuture.completedFuture(List.of());
     }
 
-    private static Event<byte[]> event(Part part, byte[] bytes) {
-        return new Event<>(part.position(), part.index(), part.time(), part.version(), bytes);
+    private static Event<byte[]> event(ReaderReply reply, Part part, byte[] bytes) {
+        return new Event<>(
+                part.position(), part.index(), part.time(), part.version(), bytes, part.date(), reply.source());
     }
 
     /** Does {@link TypedClient#removeReader}. */
@@ -126,7 +196,10 @@ public final class ReaderRequests {
     }
 
     private static ReaderReply done(Applied applied, String reader, long wanted) {
-        ReaderReply reply = reply(applied);
+        return done(reply(applied), reader, wanted);
+    }
+
+    private static ReaderReply done(ReaderReply reply, String reader, long wanted) {
         return switch (reply.status()) {
             case DONE -> reply;
             case NO_READER ->
@@ -138,8 +211,10 @@ public final class ReaderRequests {
                 throw new RefusedException(
                         Refusal.OUT_OF_RANGE,
                         "the reader \"" + reader + "\" needs the events after position " + wanted + ", but those up to "
-                                + reply.position() + " were confirmed and are removed. Let only one process read under"
-                                + " one name. To go on without these events, begin after position " + reply.position());
+                                + reply.position() + " were confirmed and are removed: its stored position is too old,"
+                                + " or another process has read under its name. To go on without these events,"
+                                + " begin after position "
+                                + reply.position());
             case UNKNOWN_POSITION ->
                 throw new RefusedException(
                         Refusal.OUT_OF_RANGE,

@@ -51,6 +51,15 @@ final class RecordFormats {
         return new RecordFormats(more);
     }
 
+    /** Adds the records of another table whose names this one lacks. */
+    RecordFormats inheriting(RecordFormats old, Codecs codecs) {
+        RecordFormats all = this;
+        for (Class<?> type : old.types()) {
+            all = byName.containsKey(type.getSimpleName()) ? all : all.with(type, codecs, Codecs.Use.STATE);
+        }
+        return all;
+    }
+
     Set<Class<?>> types() {
         return byName.values().stream().map(Known::type).collect(Collectors.toSet());
     }

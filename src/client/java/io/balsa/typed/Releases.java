@@ -5,6 +5,8 @@ import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.Ticket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Tells a machine which stashed commands and answers its client needs no more. Any thread may use it. */
 final class Releases {
@@ -13,29 +15,20 @@ final class Releases {
 
     private final BalsaClient client;
 
-    /** The stashed commands whose answers have arrived, and that the cluster still keeps. */
-    private final List<Ticket> collected = new ArrayList<>();
-
-    private long collectedBytes;
+    private final Batch released = new Batch(EffectRequest.Release::new);
+    private final Batch handedOver = new Batch(EffectRequest.HandedOver::new);
 
     Releases(BalsaClient client) {
         this.client = client;
     }
 
-    /** Releases answers in batches. One that fails is not repeated: the cluster drops an answer after a minute. */
-    void answered(Ticket ticket, int bytes) {
-        List<Ticket> batch;
-        synchronized (this) {
-            collected.add(ticket);
-            collectedBytes += bytes;
-            if (collected.size() < EffectRequest.MOST_TICKETS && collectedBytes < MOST_BYTES) {
-                return;
-            }
-            batch = List.copyOf(collected);
-            collected.clear();
-            collectedBytes = 0;
-        }
-        client.submit(new EffectRequest.Release(batch).encode());
+    /**
+     * Releases answers in batches. One that fails is not repeated: the cluster drops an answer after a minute.
+     *
+     * @param keepsAnswer whether the request may be repeated. The cluster then keeps the answer while it has room
+     */
+    void answered(Ticket ticket, int bytes, boolean keepsAnswer) {
+        (keepsAnswer ? handedOver : released).add(ticket, bytes).ifPresent(request -> client.submit(request.encode()));
     }
 
     /**
@@ -55,5 +48,29 @@ final class Releases {
                 Polling.again(client, askedAt, () -> repeat(request));
             }
         });
+    }
+
+    /** Stashed commands whose answers have arrived, and of which the cluster has not been told. */
+    private static final class Batch {
+        private final Function<List<Ticket>, EffectRequest> request;
+        private final List<Ticket> tickets = new ArrayList<>();
+        private long bytes;
+
+        Batch(Function<List<Ticket>, EffectRequest> request) {
+            this.request = request;
+        }
+
+        /** Returns the request when the batch is full. */
+        synchronized Optional<EffectRequest> add(Ticket ticket, int size) {
+            tickets.add(ticket);
+            bytes += size;
+            if (tickets.size() < EffectRequest.MOST_TICKETS && bytes < MOST_BYTES) {
+                return Optional.empty();
+            }
+            EffectRequest full = request.apply(List.copyOf(tickets));
+            tickets.clear();
+            bytes = 0;
+            return Optional.of(full);
+        }
     }
 }

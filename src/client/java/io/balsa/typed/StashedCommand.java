@@ -9,12 +9,22 @@ import io.balsa.typed.protocol.StashReply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Waits for the answer to a command that the machine has stashed. It asks with a query that waits in the cluster, as a
- * waiter for a lock does, so waiting writes nothing to the log.
+ * waiter for a lock does, so waiting writes nothing to the log. The leader ends the wait of a client that stops
+ * asking.
  */
 final class StashedCommand {
+    /** The shorter a query waits, the sooner the leader learns that this process has died. */
+    private static final long SHORTEST_QUERY_MILLIS = 3000;
+
+    /**
+     * The commands that wait in this process. Each adds a millisecond, so that they ask 1,000 times a second at most.
+     */
+    private static final AtomicInteger WAITING = new AtomicInteger();
+
     private final BalsaClient client;
     private final StashReply stashed;
     private final CompletableFuture<?> wanted;
@@ -37,16 +47,18 @@ final class StashedCommand {
      * @param wanted the stage of the program; nothing is asked once it is done
      */
     static CompletionStage<Applied> answerTo(BalsaClient client, StashReply stashed, CompletableFuture<?> wanted) {
-        StashedCommand command = new StashedCommand(client, stashed, wanted);
+        StashedCommand command = new StashedCommand(client.bypassingCallbacks(), stashed, wanted);
         command.ask();
-        return command.answer;
+        return client.connection().runtime().stageForProgram(command.answer);
     }
 
     private void ask() {
         if (!wanted.isDone()) {
             long askedAt = System.nanoTime();
-            client.await(new EffectRequest.ReadAnswer(stashed.ticket()).encode(), Polling.LONGEST_QUERY)
+            Duration wait = Duration.ofMillis(SHORTEST_QUERY_MILLIS + WAITING.incrementAndGet());
+            Polling.await(client, marked -> new EffectRequest.ReadAnswer(stashed.ticket(), marked).encode(), wait)
                     .whenComplete((applied, failure) -> {
+                        WAITING.decrementAndGet();
                         if (failure == null) {
                             onReply(applied.reply(), askedAt);
                         } else {

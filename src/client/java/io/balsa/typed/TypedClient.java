@@ -6,9 +6,12 @@ import io.balsa.InternalApi;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
+import io.balsa.client.MachineClient;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,8 +32,13 @@ public final class TypedClient {
     private final BalsaClient client;
     private final EncodedClient encoded;
     private final Codecs codecs;
+    private final boolean hasStrictWaits;
 
-    private TypedClient(BalsaClient client, EncodedClient encoded, Codecs codecs) {
+    /** The newest position that {@link #readers} has returned, which therefore is one of this state machine. */
+    private volatile long shownPosition;
+
+    private TypedClient(BalsaClient client, EncodedClient encoded, Codecs codecs, boolean hasStrictWaits) {
+        this.hasStrictWaits = hasStrictWaits;
         this.client = client;
         this.encoded = encoded;
         this.codecs = Objects.requireNonNull(codecs, "codecs");
@@ -43,7 +51,7 @@ public final class TypedClient {
 
     /** Does {@link #of(BalsaClient)} for a machine that has other codecs than the default. */
     public static TypedClient of(BalsaClient client, Codecs codecs) {
-        return new TypedClient(client, new EncodedClient(Objects.requireNonNull(client, "client")), codecs);
+        return new TypedClient(client, new EncodedClient(Objects.requireNonNull(client, "client")), codecs, false);
     }
 
     /**
@@ -54,7 +62,16 @@ public final class TypedClient {
      * @throws IllegalArgumentException when the session was opened in another group than that of this client
      */
     public TypedClient in(KeptSession session) {
-        return new TypedClient(client, encoded.in(Objects.requireNonNull(session, "session")), codecs);
+        return new TypedClient(client, encoded.in(Objects.requireNonNull(session, "session")), codecs, hasStrictWaits);
+    }
+
+    /**
+     * Returns a client whose stashed commands fail with a {@link WaitCutShortException} when their wait ends early: the
+     * stash is full, for example, or the wait is longer than an hour. Any other client then gets the same reply as at
+     * the end of the wait. It needs format level 6.
+     */
+    public TypedClient withStrictWaits() {
+        return new TypedClient(client, encoded, codecs, true);
     }
 
     /**
@@ -65,7 +82,15 @@ public final class TypedClient {
     public <R> CompletionStage<R> submit(Command<R> command) {
         RequestFormat<Object, R> format = formatOf(command);
         byte[] bytes = format.encode(command);
-        return encoded.submit(bytes, applied -> reply(format, bytes, applied, true));
+        return encoded.submit(bytes, applied -> reply(format, bytes, unmarked(applied), true));
+    }
+
+    private Applied unmarked(Applied applied) {
+        Optional<CutShort> reason = CutShort.in(applied.reply());
+        if (reason.isPresent() && hasStrictWaits) {
+            throw new WaitCutShortException(reason.get());
+        }
+        return reason.isEmpty() ? applied : new Applied(applied.index(), CutShort.unmarked(applied.reply()));
     }
 
     /** Queries the machine. The answer includes every command that was acknowledged before. */
@@ -87,17 +112,18 @@ public final class TypedClient {
      * Does {@link #read(Query)} as soon as the condition holds that the machine has given with {@code readyWhen}. It
      * writes nothing to the log. A query without a condition is refused.
      *
-     * @param wait at most five minutes; after that the query is answered although its condition does not hold. So is
-     *     one that finds {@code raft.max-pending-reads} others waiting, so pause before you repeat it
+     * @param wait after it the query is answered although its condition does not hold
      */
     public <R> CompletionStage<R> await(Query<R> query, Duration wait) {
-        return ask(query, bytes -> encoded.await(bytes, wait));
+        RequestFormat<Object, R> format = formatOf(query);
+        byte[] bytes = format.encode(query);
+        return encoded.await(bytes, wait, applied -> reply(format, bytes, applied, false));
     }
 
     /**
      * Subscribes to the events that a reader has not confirmed. A new reader is added, and begins with the oldest event
      * that is kept. From then on the cluster keeps all events for it, until it confirms them or is {@link #removeReader
-     * removed}.
+     * removed}. Most programs use {@link io.balsa.coordination.EventReader} instead.
      *
      * @param reader 1 to 63 letters, digits, points, hyphens and underscores, and the same at each start. A machine has
      *     at most 100 readers
@@ -105,12 +131,13 @@ public final class TypedClient {
      * @throws IllegalArgumentException when the name or the type does not fit
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type) {
-        return subscribe(reader, type, EffectRequest.CONFIRMED);
+        return subscriptions(reader, type).apply(Bookmark.CONFIRMED);
     }
 
     /**
-     * Does {@link #events(String, Class)} for a reader that stores its position together with its results, and so
-     * handles each event exactly once. The position counts as confirmed.
+     * Does {@link #events(String, Class, String)} with a bare position, which says nothing of its source. It is refused
+     * if the cluster does not know the reader, and it would skip events, unless it is the newest one from the last call
+     * of {@link #readers}.
      *
      * @param after the position of the last event that it has handled; 0 before the first
      */
@@ -118,17 +145,54 @@ public final class TypedClient {
         if (after < 0) {
             throw new IllegalArgumentException("no event has the position " + after + ": give 0 before the first");
         }
-        return subscribe(reader, type, after);
+        return subscriptions(reader, type).apply(new Bookmark(after, Bookmark.NO_SOURCE));
     }
 
-    private <E> EventSubscription<E> subscribe(String reader, Class<E> type, long after) {
+    /**
+     * Does {@link #events(String, Class)} for a reader that stores its progress together with its results, and so
+     * handles each event exactly once. The events up to the bookmark count as confirmed.
+     *
+     * @param bookmark the {@link Event#bookmark} of the last event that it has handled; "0" before the first
+     * @throws IllegalArgumentException when it is not such a text
+     */
+    public <E> EventSubscription<E> events(String reader, Class<E> type, String bookmark) {
+        return subscriptions(reader, type).apply(Bookmark.parse(bookmark));
+    }
+
+    /** Checks the name and the type, and returns what subscribes after a bookmark. */
+    @InternalApi
+    public <E> Function<Bookmark, EventSubscription<E>> subscriptions(String reader, Class<E> type) {
+        String name = new EffectRequest.RemoveReader(reader).reader();
         RecordFormats formats = RecordFormats.NONE.with(type, codecs, Codecs.Use.VALUE);
-        return new EventSubscription<>(client, reader, after, event -> type.cast(formats.decode(event)));
+        return after -> new EventSubscription<>(
+                client, name, () -> register(name, after), event -> type.cast(formats.decode(event)));
+    }
+
+    private CompletionStage<Long> register(String reader, Bookmark after) {
+        ReaderRequests requests = new ReaderRequests(client);
+        return !after.hasSource() && after.position() == shownPosition
+                ? requests.registerUnchecked(reader, after.position())
+                : requests.register(reader, after, false);
+    }
+
+    /** Returns the single requests of readers. */
+    @InternalApi
+    public ReaderRequests readerRequests() {
+        return new ReaderRequests(client);
+    }
+
+    /** Returns the name of the state machine; empty for the main one. */
+    @InternalApi
+    public Optional<String> machineName() {
+        return client instanceof MachineClient named ? Optional.of(named.name()) : Optional.empty();
     }
 
     /** Returns the readers of the machine's events, and how far each is behind. */
     public CompletionStage<Readers> readers() {
-        return new ReaderRequests(client).list();
+        return new ReaderRequests(client).list().thenApply(list -> {
+            shownPosition = list.newest();
+            return list;
+        });
     }
 
     /** Removes a reader, and the events that were kept only for it. Returns whether it has existed. */

@@ -18,6 +18,7 @@ import io.balsa.machine.HostAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Watchable;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,8 +40,12 @@ import java.util.stream.Stream;
 @LowLevel
 public final class LockMachine
         implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, HostAware, Sized, Holdings {
+    /** The most bytes of a command that is exempt from the quota. Replicas decide by it, so it must not change. */
+    private static final int LONGEST_OF_READER = 512;
+
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
+    private boolean sparesReaders;
 
     @Override
     public byte[] apply(Origin origin, byte[] command) {
@@ -80,6 +85,34 @@ public final class LockMachine
 
     @Override
     public boolean mayGrow(long session, byte[] command) {
+        return mayHold(session, command) && !isOfReader(session, command);
+    }
+
+    /**
+     * Only a reader can free a quota that its events have filled, so it must be able to win its election. A session
+     * gets one small claim for that, and the number of sessions has a limit.
+     */
+    private boolean isOfReader(long session, byte[] command) {
+        try {
+            return sparesReaders
+                    && command.length <= LONGEST_OF_READER
+                    && !table.isHolder(session)
+                    && LockCommand.decode(command) instanceof Acquire acquire
+                    && acquire.name().startsWith(LockProtocol.OF_READERS);
+        } catch (LockFormatException e) {
+            return false;
+        }
+    }
+
+    @InternalApi
+    @Override
+    public void formatLevel(int level, long index) {
+        sparesReaders = level >= FormatLevel.SIXTH;
+    }
+
+    @InternalApi
+    @Override
+    public boolean mayHold(long session, byte[] command) {
         try {
             LockCommand decoded = LockCommand.decode(command);
             if (decoded instanceof Announce announce) {
@@ -97,12 +130,6 @@ public final class LockMachine
     @Override
     public Set<Long> holders() {
         return table.holders();
-    }
-
-    @InternalApi
-    @Override
-    public boolean mayHold(long session, byte[] command) {
-        return mayGrow(session, command);
     }
 
     @InternalApi

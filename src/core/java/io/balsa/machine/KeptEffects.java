@@ -2,12 +2,16 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.SkipCause;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
  * The timers, stashed commands and events that a typed machine keeps beside its state, as its host sees them. They run
  * through {@link SessionMachine} and {@link Watchable}, as the locks do. These calls tell them what only the host
- * knows. Every replica gets them at the same place of the log.
+ * knows. Every replica gets those that affect its state at the same place of the log.
  */
 @InternalApi
 public interface KeptEffects extends Holdings {
@@ -32,5 +36,20 @@ public interface KeptEffects extends Holdings {
     void inGeneration(long generation, boolean isOver);
 
     /** Says that an operator has skipped the entry at this index, which is applied next. */
-    void skip(long index);
+    void skip(long index, Optional<SkipCause> cause);
+
+    /** Gives the name that the log has for the state machine, before the first entry. */
+    void named(String name);
+
+    /** Sets the format level of the following entries; see {@link HostAware#formatLevel}. */
+    void atFormatLevel(int level);
+
+    /** Returns whether there is anything to report. */
+    boolean isInUse();
+
+    /** Says that this server has got a query that may wait so long. It shows that the client of a waiter is there. */
+    void onWaitingQuery(byte[] query, Duration wait);
+
+    /** Returns the commands that end the waits whose clients have gone. A leader calls this at most once a second. */
+    List<byte[]> findAbandoned(long term);
 }

@@ -1,6 +1,8 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
+import io.balsa.model.DateStamp;
+import io.balsa.model.EffectReport;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
@@ -35,5 +37,18 @@ public interface SchemaMachine extends Versioned {
      */
     default Supplier<Optional<String>> captureReadBack() {
         return Optional::empty;
+    }
+
+    /** Returns the most that any of its versions needs. Any thread may call this. */
+    default DateUse useOfDateStamps() {
+        return DateUse.NONE;
+    }
+
+    /** Takes the date of an entry, before anything expires at that entry. */
+    default void applyDateStamp(SessionMachine.Origin origin, DateStamp stamp) {}
+
+    /** Describes its {@link #keptEffects} at the log time of the last entry. It may read from disk. */
+    default Optional<EffectReport> reportOnEffects(SessionMachine.Origin last) {
+        return Optional.empty();
     }
 }

@@ -1,8 +1,10 @@
 package io.balsa.measure;
 
 import io.balsa.InternalApi;
+import io.balsa.model.EffectReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,7 @@ public final class Measures {
     private final LabelledCounter<String> refused = new LabelledCounter<>();
     private final TimerDelays timers = new TimerDelays();
     private volatile Map<String, Instant> certificateEnds = Map.of();
+    private volatile List<EffectReport> effects = List.of();
     private volatile long fullSince;
     private volatile boolean full;
 
@@ -175,5 +178,17 @@ public final class Measures {
     @InternalApi
     public Optional<Instant> certificateEnd(String use) {
         return Optional.ofNullable(certificateEnds.get(use));
+    }
+
+    /** Sets the reports of the typed state machines. */
+    @InternalApi
+    public void effects(List<EffectReport> reports) {
+        effects = reports;
+    }
+
+    /** Returns the reports of the typed state machines, which are up to a second old. */
+    @InternalApi
+    public List<EffectReport> effects() {
+        return effects;
     }
 }

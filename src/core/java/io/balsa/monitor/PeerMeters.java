@@ -3,10 +3,8 @@ package io.balsa.monitor;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
-import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -60,21 +58,18 @@ final class PeerMeters {
         List.of(contact, voter, quiet, next, match, lag, inFlight).forEach(gauge -> gauge.read(List.of(), peer -> 0));
     }
 
-    /** One value for each peer. A series stays registered while its peer does, so a scrape cannot miss it. */
+    /** One value for each peer. */
     private final class PeerGauge {
-        private final MultiGauge gauge;
-        private volatile Map<String, Double> values = Map.of();
+        private final LabelledGauge gauge;
 
         PeerGauge(String name, String what) {
-            this.gauge = MultiGauge.builder(name).description(what).tags(tags).register(registry);
+            this.gauge = new LabelledGauge(registry, tags, name, what);
         }
 
         void read(List<Peer> peers, ToDoubleFunction<Peer> value) {
-            values = peers.stream().collect(Collectors.toMap(Peer::node, value::applyAsDouble));
-            gauge.register(values.keySet().stream()
-                    .<MultiGauge.Row<?>>map(peer ->
-                            MultiGauge.Row.of(Tags.of("peer", peer), () -> values.getOrDefault(peer, Double.NaN)))
-                    .toList());
+            gauge.read(
+                    peers.stream().collect(Collectors.toMap(peer -> Tags.of("peer", peer.node()), peer -> peer)),
+                    value);
         }
     }
 }

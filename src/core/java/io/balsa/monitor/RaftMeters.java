@@ -2,6 +2,7 @@ package io.balsa.monitor;
 
 import io.balsa.InternalApi;
 import io.balsa.measure.Measures;
+import io.balsa.model.EffectReport;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.protocol.reply.Alarm;
@@ -35,6 +36,8 @@ public final class RaftMeters {
     private final RaftEventCounts events;
     private final PeerMeters peers;
     private final StoreMeters store;
+    private final EffectMeters effects;
+    private volatile Supplier<List<EffectReport>> reports = List::of;
     private volatile Status status;
 
     /**
@@ -62,11 +65,13 @@ public final class RaftMeters {
                 events::snapshotBytes);
         this.peers = new PeerMeters(registry, tags);
         this.store = new StoreMeters(registry, tags);
+        this.effects = new EffectMeters(registry, tags);
     }
 
     /** Registers the counters that the node keeps itself. */
     public void measures(Measures measures) {
         CounterExporter.register(measures, registry, tags);
+        reports = measures::effects;
         for (String use : List.of("own", "chain", "authority")) {
             Gauge.builder("raft.certificate.expiry.timestamp.seconds", () -> measures.certificateEnd(use)
                             .map(end -> (double) end.getEpochSecond())
@@ -83,6 +88,7 @@ public final class RaftMeters {
         status = now;
         peers.read(now);
         store.read(now.store());
+        effects.read(reports.get());
     }
 
     /** Gives the gauges no value, because the node does not answer. Its last status could still say that it leads. */
@@ -90,6 +96,7 @@ public final class RaftMeters {
         status = null;
         peers.clear();
         store.read(Optional.empty());
+        effects.read(List.of());
     }
 
     private void gauges() {

@@ -7,6 +7,7 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.model.ShardSet;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
 import java.util.List;
@@ -81,6 +82,8 @@ public record Hello(
      * @param revision only in a shard that can vote: that of the newest order in the sender's folder
      * @param schemas of its typed state machines; versions before 1.2.0 do not send them
      * @param diverged true if this process, as a learner, has built another state than the voters
+     * @param skipCauses of the skipped commands, if any is known
+     * @param wallMillis its clock in ms since 1970, if one of its state machines may keep the date
      */
     public record Replica(
             long quotaBytes,
@@ -96,7 +99,9 @@ public record Hello(
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeclaredShards> shards,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> revision,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<MachineCode.Schema>> schemas,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> diverged) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> diverged,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<SkipCause>> skipCauses,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> wallMillis) {
         /** The replica of a node that declares no shards. */
         public Replica(
                 long quotaBytes,
@@ -120,6 +125,8 @@ public record Hello(
                     versions,
                     diskQuota,
                     machines,
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),

@@ -4,8 +4,10 @@ import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.model.SkipCause;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.reply.Digests;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -114,10 +116,18 @@ public sealed interface Local extends RaftMessage {
      *
      * @param index of the command; 0 when the applier no longer waits
      * @param problem which machine has failed and how, for people to read
+     * @param cause empty if the applier could not try the entry again
      */
-    record Blocked(long index, String problem) implements Finding {
+    record Blocked(long index, String problem, Optional<SkipCause> cause) implements Finding {
         public static final Blocked NO_MORE = new Blocked(0, "");
+
+        public Blocked(long index, String problem) {
+            this(index, problem, Optional.empty());
+        }
     }
+
+    /** The answer to a search for abandoned waiters: the commands that end their waits. */
+    record Abandoned(List<byte[]> commands) implements Finding {}
 
     /**
      * This server has applied a command that the others skip.

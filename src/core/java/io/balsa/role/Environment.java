@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.config.Settings;
@@ -41,7 +42,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param view shows to any thread what the server is doing
  * @param observer is called when the server has recovered
  * @param trace records what the server does; {@link Trace#NONE} costs nothing
- * @param wallMillis the wall clock in ms since 1970, which only names the generation after a restore
+ * @param wallMillis the wall clock in ms since 1970, for the date and for the generation after a restore
  * @param engines opens the engine for state on disk
  */
 @LowLevel
@@ -81,6 +82,12 @@ public record Environment(
                 trace(settings),
                 System::currentTimeMillis,
                 Engine.Provider.onClassPath());
+    }
+
+    /** Returns this environment with another wall clock. */
+    @InternalApi
+    public Environment withWallClock(LongSupplier millis) {
+        return new Environment(settings, disk, links, nanos, random, machine, view, observer, trace, millis, engines);
     }
 
     /** Links over Artery, with TLS if the configuration says so. */

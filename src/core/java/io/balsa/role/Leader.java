@@ -88,6 +88,7 @@ final class Leader extends Role implements Replica.Proposer {
         Leader role = new Leader(server);
         server.reportLeadership(new LeaderInspection(role.followers, role.proposals));
         role.appendFirstEntries();
+        role.upkeep.prepareForCommands();
         role.replication.heartbeat();
         return role;
     }
@@ -111,6 +112,7 @@ final class Leader extends Role implements Replica.Proposer {
                         AdminRequest.class, Replica::handles, request -> answerAdmin(request, upkeep.handle(request)))
                 .onMessage(AdminRequest.GetBackup.class, request -> request.piece() == 0, stay(reads::onBackup))
                 .onMessageEquals(Local.Tick.HEARTBEAT, this::onHeartbeat) // §5.2, thesis §6.2
+                .onMessage(Local.Abandoned.class, stay(upkeep::onAbandoned))
                 .onMessage(Local.Fetched.class, stay(replication::onFetched))
                 .onMessage(AppendEntries.Request.class, this::onOtherLeader)
                 .onMessageEquals(Local.Tick.ELECTION, () -> this)
@@ -186,7 +188,7 @@ final class Leader extends Role implements Replica.Proposer {
         if (refusal.isPresent() || payloads.isEmpty()) {
             return refuseClient(request, refusal.orElse(Reason.UNSUPPORTED));
         }
-        if (!proposals.append(request, payloads)) {
+        if (!upkeep.prepareForCommands() || !proposals.append(request, payloads)) {
             return refuseClient(request, Reason.BUSY);
         }
         advanceCommit();
@@ -329,7 +331,12 @@ final class Leader extends Role implements Replica.Proposer {
 
     @Override
     public boolean propose(Payload payload) {
-        boolean accepted = refusal().isEmpty() && !proposals.isFull();
+        return !proposals.isFull() && proposeUrgently(payload);
+    }
+
+    @Override
+    public boolean proposeUrgently(Payload payload) {
+        boolean accepted = refusal().isEmpty();
         if (accepted) {
             log.append(List.of(payload));
             advanceCommit();

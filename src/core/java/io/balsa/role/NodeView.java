@@ -85,6 +85,12 @@ public final class NodeView {
         return applied().generation();
     }
 
+    /** Returns false while a state machine keeps the date, and has not reached this one, in ms since 1970. */
+    @InternalApi
+    public boolean hasAppliedDate(long date) {
+        return applied.date() >= date;
+    }
+
     /** The measurements of this server. */
     public Measures measures() {
         return measures;

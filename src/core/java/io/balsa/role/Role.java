@@ -348,7 +348,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHello(Hello hello) {
         server.admission().onHello(hello);
-        node.replica().onGreeting();
+        node.replica().onGreeting(hello);
         adaptElectionTimeout();
         return this;
     }

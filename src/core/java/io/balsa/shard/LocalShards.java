@@ -8,6 +8,7 @@ import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.ShardReport;
+import io.balsa.role.NodeView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,5 +157,10 @@ public final class LocalShards {
         return running.values().stream()
                 .flatMap(shard -> shard.reportAsLeader(since).stream())
                 .toList();
+    }
+
+    /** Returns the views of the shards that run here. */
+    public Stream<NodeView> views() {
+        return running.values().stream().map(LocalShard::view);
     }
 }

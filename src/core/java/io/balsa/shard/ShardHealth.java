@@ -49,7 +49,7 @@ public record ShardHealth(LocalShards shards, long maxLag) {
     public List<Health.Check> health() {
         return check(
                 "shards",
-                "all shards have a leader and no alarm",
+                "all shards have a leader and no critical alarm",
                 Stream.of(GroupCheck.values())
                         .filter(check -> !FOR_READINESS.contains(check))
                         .flatMap(this::problems));

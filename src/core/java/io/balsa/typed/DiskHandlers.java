@@ -4,6 +4,7 @@ import io.balsa.LowLevel;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -39,6 +40,13 @@ public final class DiskHandlers {
         Effect<?, ? extends R> apply(Store store, C command, Origin origin);
     }
 
+    /** Such a handler that needs the {@linkplain Handlers.WithDate date}. */
+    @FunctionalInterface
+    public interface WithDate<C, R> {
+        /** Applies the command or timer to the store, and returns the rest of what it does. */
+        Effect<?, ? extends R> apply(Store store, C command, Origin origin, Instant date);
+    }
+
     /** The machine that runs the versions before this one, and the way from its rows to those of the next. */
     record Predecessor(TypedDiskMachine machine, Consumer<Store> migration) {}
 
@@ -58,11 +66,11 @@ public final class DiskHandlers {
         return this.<R, C>onCommand(type, (store, command, origin) -> handler.apply(store, command));
     }
 
-    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the time: log time replaces the clock. */
+    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the index, log time or session. */
     public <R, C extends Command<R>> DiskHandlers onCommand(Class<C> type, WithOrigin<C, ? extends R> handler) {
         // The table gives this handler only to commands, whose view is a Store.
-        Handlers.WithOrigin<StoreView, C, R> writing =
-                (view, command, origin) -> Effect.reply(handler.apply((Store) view, command, origin));
+        Handler<StoreView, C, R> writing =
+                (view, command, origin, date) -> Effect.reply(handler.apply((Store) view, command, origin));
         return with(tables.with(requests().with(type, writing)));
     }
 
@@ -71,15 +79,39 @@ public final class DiskHandlers {
         return with(tables.with(requests().with(type, writing(handler))));
     }
 
+    /** Does {@link #onCommandWithEffect(Class, WithEffect)} for a handler that needs the date. */
+    public <R, C extends Command<R>> DiskHandlers onCommandWithEffect(Class<C> type, WithDate<C, R> handler) {
+        return with(tables.with(requests().with(type, dated(handler))).readingDate());
+    }
+
     /** Does what {@link Handlers#onTimer(Class, Handlers.WithOrigin)} does. */
     public <T> DiskHandlers onTimer(Class<T> type, WithEffect<T, Object> handler) {
         return with(tables.with(tables.effects().withTimer(type, writing(handler))));
     }
 
-    /** Does what {@link Handlers#onSessionEnded} does. */
+    /** Does what {@link Handlers#onTimer(Class, Handlers.WithDate)} does. */
+    public <T> DiskHandlers onTimer(Class<T> type, WithDate<T, Object> handler) {
+        return with(
+                tables.with(tables.effects().withTimer(type, dated(handler))).readingDate());
+    }
+
+    /** Does what {@link Handlers#onSessionEnded(Class, BiFunction)} does. */
     public DiskHandlers onSessionEnded(Class<?> after, BiFunction<Store, Origin, Effect<?, ?>> handler) {
         return with(tables.with(tables.effects()
-                .withSessionEnd(after, (view, origin) -> withoutState(handler.apply((Store) view, origin)))));
+                .withSessionEnd(
+                        after, (view, none, origin, date) -> withoutState(handler.apply((Store) view, origin)))));
+    }
+
+    /** Does {@link #onSessionEnded(Class, BiFunction)} for a handler that needs the date. */
+    public DiskHandlers onSessionEnded(Class<?> after, Handlers.SessionEndWithDate<Store, Effect<?, ?>> handler) {
+        Handler<StoreView, Void, Object> dated =
+                dated((store, none, origin, date) -> handler.apply(store, origin, date));
+        return with(tables.with(tables.effects().withSessionEnd(after, dated)).readingDate());
+    }
+
+    /** Does what {@link Handlers#mapEvents} does, in a {@link NextDiskVersion}. */
+    public <E, N> DiskHandlers mapEvents(Class<E> type, Class<N> to, BiFunction<StoreView, ? super E, N> mapping) {
+        return with(tables.with(tables.effects().withEventMigration(type, to, mapping)));
     }
 
     /** Does what {@link Handlers#emits} does. */
@@ -97,8 +129,13 @@ public final class DiskHandlers {
         return with(tables.with(tables.effects().withCondition(type, condition)));
     }
 
-    private static <C, R> Handlers.WithOrigin<StoreView, C, R> writing(WithEffect<C, R> handler) {
-        return (view, command, origin) -> withoutState(handler.apply((Store) view, command, origin));
+    private static <C, R> Handler<StoreView, C, R> writing(WithEffect<C, R> handler) {
+        return (view, command, origin, date) -> withoutState(handler.apply((Store) view, command, origin));
+    }
+
+    private static <C, R> Handler<StoreView, C, R> dated(WithDate<C, R> handler) {
+        return Handler.dated(
+                (view, command, origin, date) -> withoutState(handler.apply((Store) view, command, origin, date)));
     }
 
     private static <R> Effect<StoreView, R> withoutState(Effect<?, R> effect) {
@@ -138,6 +175,17 @@ public final class DiskHandlers {
      */
     public DiskHandlers version(int number) {
         return with(tables.with(requests().withVersion(number, predecessor.isPresent())));
+    }
+
+    /** Does {@link #after}, and adds all of that version that these handlers do not declare. */
+    DiskHandlers inheriting(TypedDiskMachine previous, Consumer<Store> migration) {
+        return with(tables.inheriting(previous.defined().tables, StatePart.whole()))
+                .after(previous, (old, store) -> migration.accept(store));
+    }
+
+    /** See {@link HandlerTables#completed}. */
+    DiskHandlers completed() {
+        return with(tables.completed(predecessor.map(before -> before.machine().defined().tables)));
     }
 
     private DiskHandlers with(HandlerTables<StoreView> more) {

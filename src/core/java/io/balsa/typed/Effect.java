@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
+import io.balsa.model.DateStamp;
 import io.balsa.typed.effect.Action;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * What a handler does: the next state, if it changes, the reply, and what follows from it. All of it happens at one
@@ -92,13 +95,27 @@ public final class Effect<S, R> {
                 Math.max(1, millis(delay))));
     }
 
+    /**
+     * Starts a timer for a date, and replaces the one that has this key. It fires once, before the first entry whose
+     * {@linkplain Handlers.WithDate date} has reached that one. After an outage that it has fallen into, it fires
+     * before any new command. The limits of {@link #thenStartTimer(String, Object, Duration)} apply.
+     *
+     * @param date one that has passed stands for a delay of a millisecond
+     */
+    public Effect<S, R> thenStartTimer(String key, Object timer, Instant date) {
+        long seconds = Math.max(0, Math.min(date.getEpochSecond(), DateStamp.LAST_DATE / 1000));
+        long roundedUp = 1000 * seconds + (date.getNano() + 999_999) / 1_000_000;
+        return then(new Action.StartTimerAt(
+                Objects.requireNonNull(key, "key"), Objects.requireNonNull(timer, "timer"), roundedUp));
+    }
+
     /** Cancels the timer that has this key, if there is one that has not fired. */
     public Effect<S, R> thenCancelTimer(String key) {
         return then(new Action.CancelTimer(Objects.requireNonNull(key, "key")));
     }
 
     /**
-     * Emits an event, which each reader gets once it is committed; see {@link TypedClient#events(String, Class)}.
+     * Emits an event, which each reader gets once it is committed; see {@link io.balsa.coordination.EventReader}.
      *
      * @param event a record that {@link Handlers#emits} has declared
      */
@@ -111,11 +128,12 @@ public final class Effect<S, R> {
      * with the index and session that the command had and with the present log time. If the handler stashes it again,
      * it keeps its place and the end of its first wait.
      *
-     * <p>A command whose client has cancelled it, or whose session has ended, never runs again. A client
-     * that is killed can say nothing, so let waiters use {@link TypedClient#in} with a short time to live.
+     * <p>A command whose client has cancelled it, or whose session has ended, never runs again. The wait of a
+     * client that was killed or cut off ends about ten seconds later.
      *
      * <p>A machine stashes at most 10,000 commands, and none while 16 MiB of its replies to such commands are kept. A
      * further one gets {@code otherwise} at once. A reply is kept until its client has released it, or for a minute.
+     * {@link TypedClient#withStrictWaits} tells a wait that was cut short from one that has run out.
      *
      * @param wait at most an hour; with less than a millisecond the command does not wait
      * @param otherwise the reply when the wait is over
@@ -138,6 +156,14 @@ public final class Effect<S, R> {
     /** Returns this effect for a larger state, such as that of the next version, which uses an earlier handler. */
     public <T> Effect<T, R> mapState(Function<? super S, ? extends T> function) {
         return new Effect<>(state.map(next -> Objects.requireNonNull(function.apply(next), "state")), reply, actions);
+    }
+
+    Effect<S, R> mapActions(UnaryOperator<Action> function) {
+        Actions mapped = null;
+        for (Action action : actions()) {
+            mapped = new Actions(mapped, function.apply(action));
+        }
+        return new Effect<>(state, reply, mapped);
     }
 
     private Effect<S, R> then(Action action) {

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.machine.DateUse;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.store.SortedPairs;
@@ -35,14 +36,36 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
         return new HandlerTables<>(requests, more);
     }
 
+    /** Adds all of the version before that this one does not declare itself. */
+    <P> HandlerTables<S> inheriting(HandlerTables<P> old, StatePart<S, P> part) {
+        EffectTable<S> own = effects.after(old.effects);
+        HandlerTables<S> all = new HandlerTables<>(
+                requests.inheriting(old.requests, part, own),
+                own.inheriting(old.effects, old.requests, part)
+                        .withoutConditionsOf(requests.replacedIn(old.requests).toList()));
+        all.effects.requireWatched(all.requests, old.effects.watched(old.requests));
+        return all;
+    }
+
+    HandlerTables<S> readingDate() {
+        return with(effects.readingDate());
+    }
+
     /**
-     * @param earlier the tables of the earlier versions, the newest first
+     * Returns these tables as those of a version that may run.
+     *
      * @throws IllegalArgumentException when a handler is missing
      */
-    void requireComplete(Stream<HandlerTables<?>> earlier) {
+    HandlerTables<S> completed(Optional<HandlerTables<?>> before) {
         requests.requireComplete();
-        effects.requireComplete(
-                requests, earlier.<EffectTable<?>>map(HandlerTables::effects).toList());
+        return with(effects.completed(requests, before.map(HandlerTables::effects)));
+    }
+
+    DateUse dateUse() {
+        if (effects.readsDate()) {
+            return DateUse.READS;
+        }
+        return effects.declaresAny() ? DateUse.KEEPS : DateUse.NONE;
     }
 
     Stream<String> schemas() {
@@ -72,6 +95,8 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
                 .filter(type -> effects.conditionOf(type).isEmpty())
                 .isPresent()) {
             return WaitingQuery.noCondition();
+        } else if (WaitingQuery.isOnlyIfReady(query) && !conditionOf(query).test(state)) {
+            return WaitingQuery.notReady();
         }
         return EffectRequest.decode(query)
                 .flatMap(own -> EffectState.answer(own, pairs.get(), effects.emits()))
@@ -111,19 +136,19 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
         }
 
         @Override
-        public final Handled onCommand(Origin origin, byte[] command) {
-            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin);
+        public final Handled onCommand(Origin origin, long date, byte[] command) {
+            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date);
             return new Handled(effect.replied(), persisted(effect), RequestFormat.isRefusal(effect.replied()));
         }
 
         @Override
-        public final List<Action> onTimer(Origin origin, byte[] timer) {
-            return persisted(tables.effects().onTimer(state(), timer, origin));
+        public final List<Action> onTimer(Origin origin, long date, byte[] timer) {
+            return persisted(tables.effects().onTimer(state(), timer, origin, date));
         }
 
         @Override
-        public final List<Action> onSessionEnded(Origin origin) {
-            return persisted(tables.effects().onSessionEnded(state(), origin));
+        public final List<Action> onSessionEnded(Origin origin, long date) {
+            return persisted(tables.effects().onSessionEnded(state(), origin, date));
         }
 
         private List<Action> persisted(Effect<? extends S, ?> effect) {
@@ -141,6 +166,16 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
         @Override
         public final boolean emits() {
             return tables.effects().emits();
+        }
+
+        @Override
+        public final boolean readsDate() {
+            return tables.effects().readsDate();
+        }
+
+        @Override
+        public final boolean declaresEffects() {
+            return tables.effects().declaresAny();
         }
 
         @Override

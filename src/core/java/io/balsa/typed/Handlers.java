@@ -1,6 +1,8 @@
 package io.balsa.typed;
 
 import io.balsa.machine.SessionMachine.Origin;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -30,6 +32,23 @@ public final class Handlers<S> {
         Effect<? extends S, ? extends R> apply(S state, C command, Origin origin);
     }
 
+    /**
+     * The handler of a command or timer that also needs the date. The date comes through the log, so it is the same on
+     * all replicas. It has whole milliseconds, never goes back, and follows the clocks of a majority of the voters.
+     */
+    @FunctionalInterface
+    public interface WithDate<S, C, R> {
+        /** Returns what the command or timer does. */
+        Effect<? extends S, ? extends R> apply(S state, C command, Origin origin, Instant date);
+    }
+
+    /** The handler for the end of a session that needs the {@linkplain WithDate date}. */
+    @FunctionalInterface
+    public interface SessionEndWithDate<S, E> {
+        /** Returns the effect. */
+        E apply(S state, Origin origin, Instant date);
+    }
+
     /** The machine that runs the versions before this one, and the way from its state to the next. */
     record Predecessor<P, S>(TypedMachine<P> machine, Function<? super P, ? extends S> migration) {
         S migrated() {
@@ -38,10 +57,10 @@ public final class Handlers<S> {
     }
 
     /** What the quota needs to know. */
-    record Size<S>(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {}
+    record Size<S>(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow, boolean isGiven) {}
 
     Handlers(Codecs codecs) {
-        this(new HandlerTables<>(codecs), new Size<>(state -> 0, command -> false), Optional.empty());
+        this(new HandlerTables<>(codecs), new Size<>(state -> 0, command -> false, false), Optional.empty());
     }
 
     private Handlers(HandlerTables<S> tables, Size<S> size, Optional<Predecessor<?, S>> predecessor) {
@@ -58,12 +77,17 @@ public final class Handlers<S> {
      */
     public <R, C extends Command<R>> Handlers<S> onCommand(
             Class<C> type, BiFunction<S, C, Effect<? extends S, ? extends R>> handler) {
-        return with(type, (S state, C command, Origin origin) -> handler.apply(state, command));
+        return with(type, (S state, C command, Origin origin, long date) -> handler.apply(state, command));
     }
 
-    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the time: log time replaces the clock. */
+    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the index, log time or session. */
     public <R, C extends Command<R>> Handlers<S> onCommand(Class<C> type, WithOrigin<S, C, R> handler) {
-        return with(type, handler);
+        return with(type, Handler.of(handler));
+    }
+
+    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the date. */
+    public <R, C extends Command<R>> Handlers<S> onCommand(Class<C> type, WithDate<S, C, R> handler) {
+        return with(tables.readingDate()).with(type, Handler.dated(handler));
     }
 
     /** Adds the handler of a query, or replaces it. If it throws, only that query is refused. */
@@ -96,7 +120,16 @@ public final class Handlers<S> {
      * index of the entry at which the timer fires, which other timers and a command may have too.
      */
     public <T> Handlers<S> onTimer(Class<T> type, WithOrigin<S, T, Object> handler) {
-        return with(tables.with(tables.effects().withTimer(type, handler)));
+        return with(tables.with(tables.effects().withTimer(type, Handler.of(handler))));
+    }
+
+    /**
+     * Does {@link #onTimer(Class, WithOrigin)} for a handler that needs the date. After an outage it is not the
+     * timer's.
+     */
+    public <T> Handlers<S> onTimer(Class<T> type, WithDate<S, T, Object> handler) {
+        return with(tables.with(tables.effects().withTimer(type, Handler.dated(handler)))
+                .readingDate());
     }
 
     /**
@@ -110,7 +143,15 @@ public final class Handlers<S> {
      * @throws IllegalArgumentException when there is such a handler already
      */
     public Handlers<S> onSessionEnded(Class<?> after, BiFunction<S, Origin, Effect<? extends S, ?>> handler) {
-        return with(tables.with(tables.effects().withSessionEnd(after, handler)));
+        return with(tables.with(
+                tables.effects().withSessionEnd(after, (state, none, origin, date) -> handler.apply(state, origin))));
+    }
+
+    /** Does {@link #onSessionEnded(Class, BiFunction)} for a handler that needs the date. */
+    public Handlers<S> onSessionEnded(Class<?> after, SessionEndWithDate<S, Effect<? extends S, ?>> handler) {
+        Handler<S, Void, Object> dated =
+                Handler.dated((state, none, origin, date) -> handler.apply(state, origin, date));
+        return with(tables.with(tables.effects().withSessionEnd(after, dated)).readingDate());
     }
 
     /**
@@ -127,12 +168,25 @@ public final class Handlers<S> {
 
     /**
      * Replaces the record of the timers that run at the upgrade to this version. They keep their keys and times. Each
-     * timer of the version before needs this, or a handler.
+     * timer of the version before needs this, or a handler. It also applies to the timers that inherited handlers
+     * start.
      *
      * @param migration returns a timer of this version, deterministically
      */
     public <T> Handlers<S> migrateTimers(Class<T> type, Function<? super T, ?> migration) {
         return with(tables.with(tables.effects().withTimerMigration(type, migration)));
+    }
+
+    /**
+     * Replaces an event that the inherited handlers of a {@link NextVersion} emit, usually to fill a new field. Without
+     * this, such a field is empty. Events from before the upgrade stay as they are.
+     *
+     * @param type an event of the version before
+     * @param to the event of this version, which this call declares
+     * @param mapping gets the state after the handler, and must be deterministic
+     */
+    public <E, N> Handlers<S> mapEvents(Class<E> type, Class<N> to, BiFunction<S, ? super E, N> mapping) {
+        return with(tables.with(tables.effects().withEventMigration(type, to, mapping)));
     }
 
     /**
@@ -143,13 +197,13 @@ public final class Handlers<S> {
      * @param mayGrow whether a command is refused while the state is full; false for those that free something
      */
     public Handlers<S> sized(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {
-        Size<S> given = new Size<>(Objects.requireNonNull(usedBytes), Objects.requireNonNull(mayGrow));
+        Size<S> given = new Size<>(Objects.requireNonNull(usedBytes), Objects.requireNonNull(mayGrow), true);
         return new Handlers<>(tables, given, predecessor);
     }
 
     /**
      * Makes these handlers the version after that of another machine. That machine runs the earlier versions, until
-     * all members of the cluster support this one.
+     * all members of the cluster support this one. Nothing is inherited; for that, extend {@link NextVersion}.
      *
      * @param previous a new object of the class that the cluster runs now, unchanged
      * @param migration makes the state of this version from that of the previous one, deterministically. From the
@@ -170,7 +224,30 @@ public final class Handlers<S> {
         return with(tables.with(requests().withVersion(number, predecessor.isPresent())));
     }
 
-    private <Q, R> Handlers<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
+    /** Does {@link #after}, and adds all of that version that these handlers do not declare. */
+    <P> Handlers<S> inheriting(Predecessor<P, S> before, StatePart<S, P> part) {
+        Handlers<P> old = before.machine().completeHandlers();
+
+        EffectTable.refuseAny(
+                requests().replacedIn(old.requests()),
+                type -> Command.class.isAssignableFrom(type) && old.size.isGiven() && !size.isGiven(),
+                " is replaced by a record that the inherited rule for the quota does not know: call sized again");
+        List<Class<?>> known = old.requests().types().toList(); // any other command may make the state grow
+        Size<S> inherited = new Size<>(
+                whole -> old.size.usedBytes().applyAsLong(part.get().apply(whole)),
+                command ->
+                        known.contains(command.getClass()) ? old.size.mayGrow().test(command) : old.size.isGiven(),
+                old.size.isGiven());
+        return new Handlers<>(tables.inheriting(old.tables, part), size.isGiven() ? size : inherited, predecessor)
+                .after(before.machine(), before.migration());
+    }
+
+    /** See {@link HandlerTables#completed}. */
+    Handlers<S> completed() {
+        return with(tables.completed(predecessor.map(before -> before.machine().completeHandlers().tables)));
+    }
+
+    private <Q, R> Handlers<S> with(Class<Q> type, Handler<S, Q, R> handler) {
         return with(tables.with(requests().with(type, handler)));
     }
 

@@ -27,6 +27,13 @@ final class LossReport {
         return bytes;
     }
 
+    /** Returns the bytes of a timer or an event, after a {@link #check}. */
+    byte[] encode(RequestFormat<Object, Void> format, Object value) {
+        byte[] bytes = format.encodeUnchecked(value);
+        check(format.requests(), value, bytes, RequestFormat.recordIn(bytes));
+        return bytes;
+    }
+
     /** Logs the first loss, the second, the fourth and so on. */
     <T> void check(Codec<T> codec, T value, byte[] bytes, int from) {
         CodecTrials.lossIfDoubtful(codec, value, bytes, from).ifPresent(loss -> {

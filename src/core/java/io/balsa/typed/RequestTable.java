@@ -2,7 +2,6 @@ package io.balsa.typed;
 
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
-import io.balsa.typed.Handlers.WithOrigin;
 import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.json.Verdict;
 import io.balsa.typed.protocol.Explanation;
@@ -34,13 +33,17 @@ final class RequestTable<S> {
 
     /** One kind of request with its handler. */
     private record Case<S, Q, R>(
-            Class<? extends Q> type, RequestFormat<Q, R> format, WithOrigin<S, Q, R> handler, LossReport losses) {
+            Class<? extends Q> type, RequestFormat<Q, R> format, Handler<S, Q, R> handler, LossReport losses) {
         /** Returns the effect with its reply encoded; empty when the request cannot be read. */
-        Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin) {
+        Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin, long date) {
             return decode(request).map(decoded -> {
-                Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin);
+                Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin, date);
                 return effect.thenReply(losses.encodeReply(format, effect.replied()));
             });
+        }
+
+        <N> Case<N, Q, R> inherited(StatePart<N, S> part, EffectTable<N> heir, Codecs codecs) {
+            return new Case<>(type, RequestFormat.of(type, codecs), part.inherit(handler, heir), losses);
         }
 
         Optional<Q> decode(byte[] request) {
@@ -64,7 +67,7 @@ final class RequestTable<S> {
     }
 
     /** @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type */
-    <Q, R> RequestTable<S> with(Class<Q> type, WithOrigin<S, Q, R> handler) {
+    <Q, R> RequestTable<S> with(Class<Q> type, Handler<S, Q, R> handler) {
         Map<String, Case<S, ?, ?>> more = new HashMap<>(cases);
         RecordFormats.recordsOf(type).forEach(record -> {
             Case<S, Q, R> next = new Case<>(
@@ -83,7 +86,26 @@ final class RequestTable<S> {
     }
 
     <Q, R> RequestTable<S> withQuery(Class<Q> type, BiFunction<S, Q, ? extends R> handler) {
-        return this.<Q, R>with(type, (state, query, origin) -> Effect.reply(handler.apply(state, query)));
+        return this.<Q, R>with(type, (state, query, origin, date) -> Effect.reply(handler.apply(state, query)));
+    }
+
+    /** Adds the requests of the version before whose names this one lacks. */
+    <P> RequestTable<S> inheriting(RequestTable<P> old, StatePart<S, P> part, EffectTable<S> heir) {
+        if (version != 1) {
+            throw new IllegalArgumentException(
+                    "a version that inherits gets its predecessor from its constructor: remove after and"
+                            + " version from its handlers");
+        }
+        Map<String, Case<S, ?, ?>> more = new HashMap<>(cases);
+        old.cases.forEach((name, known) -> more.putIfAbsent(name, known.inherited(part, heir, codecs)));
+        return new RequestTable<>(codecs, more, version);
+    }
+
+    /** Returns the records of the version before for which this one has other records of the same name. */
+    Stream<Class<?>> replacedIn(RequestTable<?> old) {
+        return old.types()
+                .filter(type -> cases.containsKey(type.getSimpleName())
+                        && cases.get(type.getSimpleName()).type() != type);
     }
 
     /** Returns these requests as the version that follows the newest of another machine. */
@@ -121,18 +143,18 @@ final class RequestTable<S> {
     }
 
     /** Returns the effect of a command with its reply encoded. A command that cannot be read is refused. */
-    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin) {
-        return handle(state, command, Command.class, origin);
+    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date) {
+        return handle(state, command, Command.class, origin, date);
     }
 
     /** Returns the encoded answer to a query, or its refusal. */
     byte[] query(S state, byte[] query) {
-        return handle(state, query, Query.class, OF_A_QUERY).replied();
+        return handle(state, query, Query.class, OF_A_QUERY, 0).replied();
     }
 
-    private Effect<? extends S, byte[]> handle(S state, byte[] request, Class<?> kind, Origin origin) {
+    private Effect<? extends S, byte[]> handle(S state, byte[] request, Class<?> kind, Origin origin, long date) {
         Optional<Effect<? extends S, byte[]>> effect =
-                find(request, kind).flatMap(known -> known.handle(state, request, origin));
+                find(request, kind).flatMap(known -> known.handle(state, request, origin, date));
         return effect.orElseGet(() -> Effect.reply(RequestFormat.refusal(version)));
     }
 

@@ -2,9 +2,12 @@ package io.balsa.typed;
 
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
+import io.balsa.machine.DateUse;
 import io.balsa.machine.DiskMachine;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.KeptEffects;
+import io.balsa.model.DateStamp;
+import io.balsa.model.EffectReport;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
@@ -29,6 +32,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +42,7 @@ import java.util.stream.Stream;
  * the store.
  *
  * <p>A class is one version of a machine. Once a cluster has run it, leave its records, tables and handlers as they
- * are, and write the next version as another class; see {@link DiskHandlers#after}. A request that the running version
+ * are, and write the next version as another class; see {@link NextDiskVersion}. A request that the running version
  * cannot read is refused, and changes nothing.
  *
  * <p>A unit test needs no node and no RocksDB: it calls {@link #applyInTest(Command)} and {@link #queryInTest} of a new
@@ -204,7 +208,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         next.tables.values().forEach(table -> table.requireReadable(store));
         EffectTable<?> before = tablesOf(store.version() - 1).effects();
         EffectTable<?> now = tablesOf(store.version()).effects();
-        effects.migrateTimers(handlers.pairs(), timer -> now.migrateTimer(before, timer));
+        effects.migrateTimers(handlers.pairs(), timer -> now.migrateTimer(before, timer), now::hasNewHandlerFor);
     }
 
     @InternalApi
@@ -239,6 +243,25 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     @Override
     public final Optional<KeptEffects> keptEffects() {
         return Optional.of(effects);
+    }
+
+    @InternalApi
+    @Override
+    public final DateUse useOfDateStamps() {
+        return DateUse.most(IntStream.rangeClosed(oldestVersion(), newestVersion())
+                .mapToObj(version -> tablesOf(version).dateUse()));
+    }
+
+    @InternalApi
+    @Override
+    public final void applyDateStamp(Origin origin, DateStamp stamp) {
+        step(handlers -> effects.stamp(handlers, origin, stamp));
+    }
+
+    @InternalApi
+    @Override
+    public final Optional<EffectReport> reportOnEffects(Origin last) {
+        return Optional.of(callWithOwnStore(store -> effects.report(bound(store), last.time())));
     }
 
     @InternalApi
@@ -332,21 +355,29 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         return defined().predecessor().map(DiskHandlers.Predecessor::machine);
     }
 
-    private static Stream<HandlerTables<?>> earlierTables(DiskHandlers handlers) {
-        return handlers.predecessor().stream()
-                .map(before -> before.machine().defined())
-                .flatMap(before -> Stream.concat(Stream.of(before.tables()), earlierTables(before)));
+    /** Returns the {@link #handlers}, and those that this version inherits. */
+    DiskHandlers allHandlers() {
+        return handlers();
     }
 
-    private DiskHandlers defined() {
+    /** @throws IllegalArgumentException when this version gives one of them other types */
+    final void inheritTables(TypedDiskMachine previous) {
+        previous.tables.forEach((name, old) -> {
+            if (!tables.computeIfAbsent(name, absent -> old).schema().equals(old.schema())) {
+                throw new IllegalArgumentException("the inherited handlers need " + old.schema()
+                        + ": keep its types and add" + " another table, or extend TypedDiskMachine and use after");
+            }
+        });
+    }
+
+    final DiskHandlers defined() {
         DiskHandlers known = definition;
         return known != null ? known : define();
     }
 
     private synchronized DiskHandlers define() {
         if (definition == null) {
-            DiskHandlers handlers = handlers();
-            handlers.tables().requireComplete(earlierTables(handlers));
+            DiskHandlers handlers = allHandlers().completed();
             handlers.predecessor().ifPresent(before -> requireSameBeginning(before, handlers.requests()));
             definition = handlers;
         }

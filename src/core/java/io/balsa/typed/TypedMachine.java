@@ -3,6 +3,7 @@ package io.balsa.typed;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
+import io.balsa.machine.DateUse;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.KeptEffects;
@@ -11,6 +12,8 @@ import io.balsa.machine.Sized;
 import io.balsa.machine.Versioned;
 import io.balsa.machine.Watchable;
 import io.balsa.machine.codec.SnapshotOutput;
+import io.balsa.model.DateStamp;
+import io.balsa.model.EffectReport;
 import io.balsa.store.PairTree;
 import io.balsa.store.SortedPairs;
 import io.balsa.typed.effect.BoundHandlers;
@@ -18,12 +21,9 @@ import io.balsa.typed.effect.EffectState;
 import io.balsa.typed.effect.EffectText;
 import io.balsa.typed.effect.HeapEffects;
 import io.balsa.typed.protocol.EffectRequest;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +47,7 @@ import java.util.stream.Stream;
  * list.
  *
  * <p>A class is one version of a machine. Once a cluster has run it, leave its records and handlers as they are, and
- * write the next version as another class; see {@link Handlers#after}. A request that the running version cannot read
+ * write the next version as another class; see {@link NextVersion}. A request that the running version cannot read
  * is refused, and changes nothing.
  *
  * <p>The state is on the heap. For one that is larger than memory, extend {@link TypedDiskMachine}.
@@ -293,6 +294,25 @@ public abstract class TypedMachine<S>
 
     @InternalApi
     @Override
+    public final DateUse useOfDateStamps() {
+        return DateUse.most(IntStream.rangeClosed(oldestVersion(), newestVersion())
+                .mapToObj(version -> tablesOf(version).dateUse()));
+    }
+
+    @InternalApi
+    @Override
+    public final void applyDateStamp(Origin origin, DateStamp stamp) {
+        effects.stamp(running().bound(this), origin, stamp);
+    }
+
+    @InternalApi
+    @Override
+    public final Optional<EffectReport> reportOnEffects(Origin last) {
+        return Optional.of(effects.report(running().bound(this), last.time()));
+    }
+
+    @InternalApi
+    @Override
     public final TypedInspection inspectForTestKit() {
         return new TypedInspection(this, this::tablesOf, effects, () -> EffectText.of(pairs));
     }
@@ -306,7 +326,7 @@ public abstract class TypedMachine<S>
         EffectTable<?> before = running().tables().effects();
         upgradeState(version);
         EffectTable<?> now = running().tables().effects();
-        effects.migrateTimers(pairs, timer -> now.migrateTimer(before, timer));
+        effects.migrateTimers(pairs, timer -> now.migrateTimer(before, timer), now::hasNewHandlerFor);
     }
 
     private void upgradeState(int version) {
@@ -418,10 +438,13 @@ public abstract class TypedMachine<S>
         return defined().handlers().tables();
     }
 
-    private static Stream<HandlerTables<?>> earlierTables(Handlers<?> handlers) {
-        return handlers.predecessor().stream()
-                .map(before -> before.machine().defined().handlers())
-                .flatMap(before -> Stream.concat(Stream.of(before.tables()), earlierTables(before)));
+    /** Returns the {@link #handlers}, and those that this version inherits. */
+    Handlers<S> allHandlers() {
+        return handlers();
+    }
+
+    final Handlers<S> completeHandlers() {
+        return defined().handlers();
     }
 
     private Definition<S> defined() {
@@ -431,47 +454,14 @@ public abstract class TypedMachine<S>
 
     private synchronized Definition<S> define() {
         if (definition == null) {
-            Handlers<S> handlers = handlers();
-            handlers.tables().requireComplete(earlierTables(handlers));
+            Handlers<S> handlers = allHandlers().completed();
             Codec<S> states = codecs().of(TypeArguments.of(getClass(), TypedMachine.class), Codecs.Use.STATE);
-            S empty = restored(Objects.requireNonNull(emptyState(), "the empty state"), states);
-            handlers.predecessor().ifPresent(before -> requireSameBeginning(empty, before.migrated(), states));
+            EmptyStateCheck<S> check = new EmptyStateCheck<>(getClass(), states);
+            S empty = check.restored(Objects.requireNonNull(emptyState(), "the empty state"));
+            handlers.predecessor().ifPresent(before -> check.requireSameBeginning(empty, before.migrated()));
             state = handlers.predecessor().isPresent() ? null : empty;
             definition = new Definition<>(handlers, states, empty);
         }
         return definition;
-    }
-
-    /**
-     * Returns the state as a node would have it after a restart. So a state that cannot be read back, or a handler that
-     * changes its collections, fails on the first day.
-     */
-    private S restored(S original, Codec<S> states) {
-        try {
-            return states.read(new ByteArrayInputStream(bytes(original, states)));
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "the empty state of " + getClass().getName() + " cannot be read back", e);
-        }
-    }
-
-    /** A log that begins with this version must give one state, on nodes with and without the earlier versions. */
-    private void requireSameBeginning(S empty, S migrated, Codec<S> states) {
-        if (!Arrays.equals(bytes(empty, states), bytes(migrated, states))) {
-            throw new IllegalArgumentException(
-                    "the empty state of " + getClass().getName() + " is " + empty + ", and its migration makes "
-                            + migrated + " from the empty state before: let both give the same");
-        }
-    }
-
-    private byte[] bytes(S first, Codec<S> states) {
-        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-        try {
-            states.write(first, snapshot);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "the empty state of " + getClass().getName() + " cannot be written", e);
-        }
-        return snapshot.toByteArray();
     }
 }

@@ -5,13 +5,16 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
 import io.balsa.client.LogSubscription;
+import io.balsa.coordination.ReaderInstance;
+import io.balsa.coordination.ReaderInstance.Start;
 import io.balsa.model.LogEntry;
+import io.balsa.threads.Log;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -39,39 +42,59 @@ public final class BalsaStreams {
 
     /**
      * Returns the events of {@link TypedClient#events(String, Class)}. Confirm each when it is handled, and in order,
-     * because a confirmation includes all earlier events.
+     * because a confirmation includes all earlier events. So let a failure end the stream, and do not resume
+     * it. Of several streams of one reader, one is active, as for an {@link io.balsa.coordination.EventReader}.
      *
      * <p>The source waits through outages, for a cluster that has not started, and for an upgrade that is under way. It
      * completes when the node, the connection or the actor system shuts down in order. Otherwise it fails as {@link
      * io.balsa.typed.EventSubscription#next} does.
      */
     public static <E> Source<EventDelivery<E>, NotUsed> events(TypedClient machine, String reader, Class<E> type) {
-        return events(machine, () -> new NamedReader<>(machine, reader, type, OptionalLong.empty()));
+        return deliveries(machine, reader, type, () -> Start.CONFIRMED);
     }
 
     /**
-     * Does {@link #events(TypedClient, String, Class)} for a reader that stores its position.
+     * Does {@link #events(TypedClient, String, Class)} for a reader that stores a bare position, and has only one
+     * instance. Prefer {@link #events(TypedClient, String, Class, Supplier)}.
      *
      * @param after the position of the last event that it has handled; 0 before the first
      */
     public static <E> Source<EventDelivery<E>, NotUsed> events(
             TypedClient machine, String reader, Class<E> type, long after) {
-        return events(machine, () -> new NamedReader<>(machine, reader, type, OptionalLong.of(after)));
+        return deliveries(machine, reader, type, () -> Start.after(after));
     }
 
-    private static <E> Source<EventDelivery<E>, NotUsed> events(TypedClient machine, Supplier<NamedReader<E>> open) {
-        return blocks(machine.connection(), open, BalsaStreams::deliveries, NamedReader::close);
+    /**
+     * Does {@link #events(TypedClient, String, Class)} for a reader that stores each event's bookmark with its results.
+     *
+     * @param stored fetches that bookmark whenever this stream becomes active; "0" before the first. It must not block
+     */
+    public static <E> Source<EventDelivery<E>, NotUsed> events(
+            TypedClient machine, String reader, Class<E> type, Supplier<? extends CompletionStage<String>> stored) {
+        Start from = new Start.Stored(Objects.requireNonNull(stored, "stored"));
+        return deliveries(machine, reader, type, () -> from);
     }
 
-    private static <E> CompletionStage<Optional<List<EventDelivery<E>>>> deliveries(NamedReader<E> reader) {
-        CompletableFuture<Optional<List<EventDelivery<E>>>> next = new CompletableFuture<>();
+    private static <E> Source<EventDelivery<E>, NotUsed> deliveries(
+            TypedClient machine, String reader, Class<E> type, Supplier<Start> start) {
+        Connection connection = machine.connection();
+        Supplier<ReaderInstance<E>> open =
+                () -> new ReaderInstance<>(machine, reader, type, start.get(), new Log(Balsa.class));
+        return Source.<EventDelivery<E>, NotUsed>fromMaterializer((materializer, attributes) -> elements(
+                        connection,
+                        () -> Shutdown.handsOver(open.get(), materializer.system(), connection),
+                        BalsaStreams::nextDelivery,
+                        ReaderInstance::closeWhenDrained))
+                .mapMaterializedValue(later -> NotUsed.getInstance());
+    }
+
+    private static <E> CompletionStage<Optional<EventDelivery<E>>> nextDelivery(ReaderInstance<E> reader) {
+        CompletableFuture<Optional<EventDelivery<E>>> next = new CompletableFuture<>();
         Function<Event<E>, EventDelivery<E>> delivery =
                 event -> EventDelivery.of(event, () -> reader.confirm(event.position()));
         reader.next()
-                .handle((events, failure) -> failure == null
-                        ? next.complete(
-                                events.map(some -> some.stream().map(delivery).toList()))
-                        : next.completeExceptionally(failure));
+                .handle((event, failure) ->
+                        failure == null ? next.complete(event.map(delivery)) : next.completeExceptionally(failure));
         return next;
     }
 
@@ -84,28 +107,28 @@ public final class BalsaStreams {
     public static Source<LogEntry, NotUsed> entries(ConnectionSource cluster, long from) {
         checkIndex(from);
         Connection connection = cluster.connection();
-        return blocks(
-                connection,
-                () -> client(cluster).subscribe(from),
-                log -> read(log, connection),
-                LogSubscription::close);
+        return elements(
+                        connection,
+                        () -> client(cluster).subscribe(from),
+                        log -> read(log, connection),
+                        LogSubscription::close)
+                .mapConcat(block -> block);
     }
 
-    /** Returns a source of the elements that a subscription reads in blocks. */
-    private static <S, T> Source<T, NotUsed> blocks(
+    /** Returns a source of the elements that a subscription reads. */
+    private static <S, T> Source<T, NotUsed> elements(
             Connection connection,
             Supplier<S> open,
-            Function<S, CompletionStage<Optional<List<T>>>> read,
+            Function<S, CompletionStage<Optional<T>>> read,
             Consumer<S> close) {
-        Source<List<T>, NotUsed> blocks = Source.unfoldResourceAsync(
+        Source<T, NotUsed> elements = Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(open.get()), read::apply, subscription -> {
                     close.accept(subscription);
                     return CompletableFuture.completedFuture(Done.done());
                 });
         // Whatever the stream around it does: a restart would repeat elements, and resuming would hide a gap.
         return Shutdown.completes(
-                blocks.addAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider()))
-                        .mapConcat(block -> block),
+                elements.addAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider())),
                 connection);
     }
 

@@ -1,13 +1,11 @@
 package io.balsa.pekko;
 
+import io.balsa.coordination.ReaderInstance;
 import io.balsa.pekko.MachineActor.SubscribeToEvents;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
@@ -28,18 +26,18 @@ import org.slf4j.Logger;
  * @param <E> the type of the events
  */
 final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
-    static final Duration WARN_AFTER = Duration.ofSeconds(30);
+    static final Duration WARN_AFTER = ReaderInstance.SLOW;
 
     private static final Logger LOG = QueuedLogger.of(Balsa.class);
 
     private final TimerScheduler<Object> timers;
     private final SubscribeToEvents<E> request;
-    private final NamedReader<E> reader;
+    private final ReaderInstance<E> reader;
 
-    /** The events that are read and not confirmed. The subscriber has the first. */
-    private final Deque<Event<E>> unconfirmed = new ArrayDeque<>();
+    /** The event that the subscriber has, and has not confirmed. */
+    private Optional<Event<E>> unconfirmed = Optional.empty();
 
-    private CompletableFuture<Optional<List<Event<E>>>> fetch;
+    private CompletableFuture<Optional<Event<E>>> fetch;
     private boolean hasWarned;
 
     private enum Signal {
@@ -56,7 +54,7 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
             ActorContext<Object> context,
             TimerScheduler<Object> timers,
             SubscribeToEvents<E> request,
-            NamedReader<E> reader) {
+            ReaderInstance<E> reader) {
         super(context);
         this.timers = timers;
         this.request = request;
@@ -67,9 +65,10 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
     static <E> Behavior<Object> create(TypedClient client, SubscribeToEvents<E> request) {
         return Behaviors.setup(context -> {
             try {
-                NamedReader<E> reader = request.open(client);
+                ReaderInstance<E> reader =
+                        Shutdown.handsOver(request.open(client), context.getSystem(), client.connection());
                 return Behaviors.withTimers(
-                        timers -> new EventSubscriptionActor<>(context, timers, request, reader).deliver());
+                        timers -> new EventSubscriptionActor<>(context, timers, request, reader).fetchNext());
             } catch (RuntimeException invalid) {
                 fail(request, invalid);
                 return Behaviors.stopped();
@@ -106,17 +105,15 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
                 .build();
     }
 
-    private Behavior<Object> deliver() {
-        Event<E> next = unconfirmed.peek();
-        if (next == null) {
-            fetch = reader.next().toCompletableFuture();
-            getContext().pipeToSelf(fetch, (events, failure) -> new Fetched(failure));
-            return this;
-        }
+    private Behavior<Object> fetchNext() {
+        fetch = reader.next().toCompletableFuture();
+        getContext().pipeToSelf(fetch, (event, failure) -> new Fetched(failure));
+        return this;
+    }
+
+    private Behavior<Object> deliver(Event<E> next) {
         ActorRef<Object> self = getContext().getSelf();
-        if (!hasWarned) {
-            timers.startSingleTimer(Signal.OVERDUE, WARN_AFTER);
-        }
+        timers.startTimerWithFixedDelay(Signal.OVERDUE, WARN_AFTER);
         request.deliver(EventDelivery.of(next, () -> self.tell(new Confirmed(next.position()))));
         return this;
     }
@@ -126,29 +123,34 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
             fail(request, fetched.failure());
             return end();
         }
-        fetch.join().ifPresent(unconfirmed::addAll);
-        return unconfirmed.isEmpty() ? end() : deliver();
+        unconfirmed = fetch.join();
+        return unconfirmed.map(this::deliver).orElseGet(this::end);
     }
 
     /** A second confirmation of an event must not count for the next one. */
     private Behavior<Object> onConfirmed(Confirmed confirmed) {
-        if (unconfirmed.isEmpty() || unconfirmed.element().position() != confirmed.position()) {
+        if (unconfirmed.isEmpty() || unconfirmed.get().position() != confirmed.position()) {
             return this;
         }
         timers.cancel(Signal.OVERDUE);
-        reader.confirm(unconfirmed.remove().position());
-        return deliver();
+        unconfirmed = Optional.empty();
+        reader.confirm(confirmed.position());
+        return fetchNext();
     }
 
     private Behavior<Object> onOverdue() {
-        hasWarned = true;
-        LOG.warn(
-                "{} has not confirmed the event at position {} of the reader \"{}\" for {} s, and gets no other until"
-                        + " it does: call confirm() of each EventDelivery",
-                request.subscriber().path(),
-                unconfirmed.element().position(),
-                request.reader(),
-                WARN_AFTER.toSeconds());
+        long position = unconfirmed.orElseThrow().position();
+        reader.reportHanging("its subscriber has confirmed nothing");
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "{} has not confirmed the event at position {} of {} for {} s, and gets no other until it does:"
+                            + " call confirm() of each EventDelivery",
+                    request.subscriber().path(),
+                    position,
+                    reader,
+                    WARN_AFTER.toSeconds());
+        }
         return this;
     }
 

@@ -1,14 +1,18 @@
 package io.balsa.pekko;
 
 import io.balsa.Consistency;
+import io.balsa.coordination.ReaderInstance;
+import io.balsa.coordination.ReaderInstance.Start;
+import io.balsa.threads.Log;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -87,8 +91,9 @@ public final class MachineActor {
 
     /**
      * Sends the events of {@link TypedClient#events} to a subscriber, in order. It gets the next event when it has
-     * {@linkplain EventDelivery#confirm confirmed} the last one. The first time that this takes half a minute, the log
-     * has a warning.
+     * {@linkplain EventDelivery#confirm confirmed} the last one. When that takes half a minute, the cluster raises the
+     * alarm {@code reader-stuck}. Of the subscribers of one reader in several processes, one is active, as for an
+     * {@link io.balsa.coordination.EventReader}.
      *
      * <p>The subscription waits through outages, for a cluster that has not started, and for an upgrade that is under
      * way. Any other failure is its last delivery. It ends without a message when the subscriber stops, and when the
@@ -103,7 +108,7 @@ public final class MachineActor {
     public static final class SubscribeToEvents<E> implements Request {
         private final String reader;
         private final Class<E> type;
-        private final OptionalLong position;
+        private final Supplier<Start> start;
         private final ActorRef<?> subscriber;
         private final Consumer<EventDelivery<E>> send;
 
@@ -121,27 +126,39 @@ public final class MachineActor {
                 String reader, Class<E> type, ActorRef<M> subscriber, Function<EventDelivery<E>, M> toMessage) {
             this.reader = Objects.requireNonNull(reader, "reader");
             this.type = Objects.requireNonNull(type, "type");
-            this.position = OptionalLong.empty();
+            this.start = () -> Start.CONFIRMED;
             this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
             Objects.requireNonNull(toMessage, "toMessage");
             this.send = delivery -> subscriber.tell(toMessage.apply(delivery));
         }
 
-        private SubscribeToEvents(SubscribeToEvents<E> other, long position) {
+        private SubscribeToEvents(SubscribeToEvents<E> other, Supplier<Start> start) {
             this.reader = other.reader;
             this.type = other.type;
-            this.position = OptionalLong.of(position);
+            this.start = start;
             this.subscriber = other.subscriber;
             this.send = other.send;
         }
 
         /**
-         * Returns this message for a subscriber that stores its position together with its results.
+         * Returns this message for a subscriber that stores a bare position, and has only one instance. Prefer {@link
+         * #after(Supplier)}.
          *
          * @param position of the last event that it has handled; 0 before the first
          */
         public SubscribeToEvents<E> after(long position) {
-            return new SubscribeToEvents<>(this, position);
+            return new SubscribeToEvents<>(this, () -> Start.after(position));
+        }
+
+        /**
+         * Returns this message for a subscriber that stores each event's bookmark together with its results.
+         *
+         * @param stored fetches that bookmark whenever this instance becomes active; "0" before the first. It runs
+         *     outside the subscriber, and must neither block nor use its state
+         */
+        public SubscribeToEvents<E> after(Supplier<? extends CompletionStage<String>> stored) {
+            Start from = new Start.Stored(Objects.requireNonNull(stored, "stored"));
+            return new SubscribeToEvents<>(this, () -> from);
         }
 
         /** Returns the name of the reader. */
@@ -158,8 +175,8 @@ public final class MachineActor {
             return subscriber;
         }
 
-        NamedReader<E> open(TypedClient client) {
-            return new NamedReader<>(client, reader, type, position);
+        ReaderInstance<E> open(TypedClient client) {
+            return new ReaderInstance<>(client, reader, type, start.get(), new Log(Balsa.class));
         }
     }
 }

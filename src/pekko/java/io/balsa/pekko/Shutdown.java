@@ -2,12 +2,17 @@ package io.balsa.pekko;
 
 import io.balsa.client.Connection;
 import io.balsa.client.UnavailableException;
+import io.balsa.coordination.ReaderInstance;
+import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.stream.KillSwitch;
 import org.apache.pekko.stream.KillSwitches;
@@ -16,6 +21,8 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Keeps an orderly shutdown, of the client or of the actor system, from being an error for subscribers and streams. */
 final class Shutdown {
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(3);
+
     private Shutdown() {}
 
     /** Returns whether a subscription has failed only because the program has closed its node or connection. */
@@ -50,5 +57,24 @@ final class Shutdown {
         } else {
             kill.shutdown();
         }
+    }
+
+    /** Lets a reader leave its election while the connection is still open, so that its successor need not wait. */
+    static <E> ReaderInstance<E> handsOver(
+            ReaderInstance<E> reader, ClassicActorSystemProvider system, Connection connection) {
+        Cancellable task = CoordinatedShutdown.get(system)
+                .addCancellableTask(
+                        CoordinatedShutdown.PhaseClusterShutdown(),
+                        "hand-over-balsa-reader",
+                        () -> connection.isClosed()
+                                ? CompletableFuture.completedFuture(Done.done())
+                                : TimerThread.completeAfter(
+                                        reader.closeWhenDrained()
+                                                .thenApply(left -> Done.done())
+                                                .toCompletableFuture(),
+                                        Done.done(),
+                                        HAND_OVER_TIMEOUT));
+        reader.whenClosed().thenRun(task::cancel);
+        return reader;
     }
 }

@@ -6,7 +6,7 @@
  * actors        MachineActor has the protocol of typed machines; MachineRequests and EventSubscriptionActor serve it.
  *               KeyValueActor puts and gets. BalsaMessages is for bytes; RequestActors and SubscriptionActor serve it
  * streams       BalsaStreams
- * events        NamedReader waits through outages and upgrades, for actors and streams; they get an EventDelivery
+ * events        actors and streams read through a coordination.ReaderInstance, and get an EventDelivery
  * the end       Shutdown keeps an orderly one from being an error
  * the Lease     BalsaLease is one lease, with its LeaseOperations and its LeaseGrant; Leases has what all leases of an
  *               actor system share; LeaseChecks and LeaseTrial report a wrong set-up at the start

@@ -13,6 +13,7 @@ import io.balsa.model.Scope;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.show.Covers;
 import io.balsa.show.machine.JsonClient;
+import io.balsa.typed.protocol.CutShort;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -89,7 +90,9 @@ final class MachineVerbs {
             JsonClient machine = typedMachine(client, request.machine);
             CleanupAtExit.run(() -> {
                 CompletionStage<Applied> sent = sessionOptions.send(client.cluster(), machine.addressed(command));
-                client.print(await(machine.answer(command, true, reply(machine, sent))));
+                Applied reply = reply(machine, sent);
+                CutShort.in(reply.reply()).ifPresent(reason -> client.output().remark(reason.sentence()));
+                client.print(await(machine.answer(command, true, reply)));
             });
         }
 

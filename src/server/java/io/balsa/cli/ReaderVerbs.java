@@ -11,7 +11,6 @@ import io.balsa.show.machine.JsonClient;
 import io.balsa.show.machine.ReaderAnswers;
 import io.balsa.typed.Event;
 import io.balsa.typed.ReaderRequests;
-import io.balsa.typed.protocol.EffectRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,17 +39,6 @@ final class ReaderVerbs extends Verb {
     void run(ClientMain client) {
         client.print(ReaderAnswers.of(
                 await(MachineVerbs.typedMachine(client, machine).readers(false).list())));
-    }
-
-    private static long position(long typed) {
-        if (typed < 0) {
-            throw Failure.usage("no event has the position " + typed, "the first has 1, and 0 is before it");
-        }
-        return typed;
-    }
-
-    private static long after(Optional<Long> typed) {
-        return typed.map(ReaderVerbs::position).orElse(EffectRequest.CONFIRMED);
     }
 
     /** A verb for one reader. */
@@ -84,12 +72,14 @@ final class ReaderVerbs extends Verb {
         @Option(
                 names = "--after",
                 paramLabel = "POSITION",
-                description = "Counts as confirmed; default: a new reader begins with the oldest event that is kept.")
-        private Optional<Long> after = Optional.empty();
+                description =
+                        "The bookmark or position of the last handled event, which counts as confirmed; default: a"
+                                + " new reader begins with the oldest event that is kept.")
+        private Optional<String> after = Optional.empty();
 
         @Override
         void run(ClientMain client, JsonClient machine, String reader) {
-            client.print(ReaderAnswers.confirmed(await(machine.addReader(reader, after(after)))));
+            client.print(ReaderAnswers.confirmed(await(machine.addReader(reader, JsonClient.bookmark(after)))));
         }
     }
 
@@ -99,8 +89,8 @@ final class ReaderVerbs extends Verb {
         @Option(
                 names = "--after",
                 paramLabel = "POSITION",
-                description = "Prints the events after POSITION; default: the one that the reader has confirmed.")
-        private Optional<Long> after = Optional.empty();
+                description = "Prints the events after this bookmark or position; default: the confirmed one.")
+        private Optional<String> after = Optional.empty();
 
         @Option(
                 names = "--wait",
@@ -112,7 +102,8 @@ final class ReaderVerbs extends Verb {
         @Override
         void run(ClientMain client, JsonClient machine, String reader) {
             ReaderRequests readers = machine.readers(true);
-            List<Event<byte[]>> events = await(readers.read(reader, after(after), MachineVerbs.checkedWait(wait)));
+            List<Event<byte[]>> events =
+                    await(readers.read(reader, JsonClient.bookmark(after), MachineVerbs.checkedWait(wait)));
             client.print(ReaderAnswers.of(events));
         }
     }
@@ -120,12 +111,16 @@ final class ReaderVerbs extends Verb {
     @Command(name = "confirm", description = "Says that a reader has handled all events up to POSITION.")
     @Covers(Scope.GROUP)
     static final class Confirm extends OfReader {
-        @Parameters(index = "1", paramLabel = "POSITION", description = "The position of the last handled event.")
-        private long position;
+        @Parameters(
+                index = "1",
+                paramLabel = "POSITION",
+                description = "The bookmark or position of the last handled event.")
+        private String position;
 
         @Override
         void run(ClientMain client, JsonClient machine, String reader) {
-            client.print(ReaderAnswers.confirmed(await(machine.readers(false).confirm(reader, position(position)))));
+            client.print(ReaderAnswers.confirmed(
+                    await(machine.readers(false).confirm(reader, JsonClient.bookmark(Optional.of(position))))));
         }
     }
 

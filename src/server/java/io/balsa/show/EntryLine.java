@@ -10,6 +10,7 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.model.Sharding;
 import io.balsa.model.UnknownEntryException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +73,13 @@ public record EntryLine(
         } else if (payload instanceof Payload.Reconfigure change) {
             return new EntryLine(entry, "configuration", null, words(change.configuration()), false, committed);
         }
-        return new EntryLine(entry, payload instanceof Payload.Verify ? "verify" : "no-op", null, "", false, committed);
+        String date = payload instanceof Payload.NoOp empty
+                ? empty.date()
+                        .map(stamp -> "date " + Instant.ofEpochMilli(stamp.earliest()))
+                        .orElse("")
+                : "";
+        return new EntryLine(
+                entry, payload instanceof Payload.Verify ? "verify" : "no-op", null, date, false, committed);
     }
 
     private static String words(Configuration configuration) {

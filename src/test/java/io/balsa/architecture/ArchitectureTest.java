@@ -89,7 +89,7 @@ final class ArchitectureTest {
                             "tls",
                             "transport",
                             "measure")),
-            Map.entry("role.replica", List.of("role", "machine", "storage", "store", "protocol", "config")),
+            Map.entry("role.replica", List.of("role", "machine", "measure", "storage", "store", "protocol", "config")),
             Map.entry("role.discovery", List.of("role", "storage", "protocol", "config")),
             Map.entry("machine.codec", List.of("storage")),
             Map.entry("client", List.of("protocol", "config", "tls", "transport", "lock", "startup")),
@@ -128,7 +128,7 @@ final class ArchitectureTest {
                             "measure",
                             "monitor")),
             Map.entry("typed", List.of("client", "machine", "store")),
-            Map.entry("coordination", List.of("client", "kv", "lock", "machine", "typed")),
+            Map.entry("coordination", List.of("client", "kv", "lock", "machine", "protocol.reply", "typed")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol", "typed")),
             Map.entry(
                     "cli",

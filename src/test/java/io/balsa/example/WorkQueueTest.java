@@ -3,6 +3,7 @@ package io.balsa.example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.KeptSession;
+import io.balsa.coordination.EventReader;
 import io.balsa.example.WorkQueue.Add;
 import io.balsa.example.WorkQueue.Backlog;
 import io.balsa.example.WorkQueue.Claim;
@@ -56,9 +57,11 @@ final class WorkQueueTest {
             leader.restart();
         }
 
-        List<Dead> dead = new ArrayList<>();
-        DeadJobPager.report(queue, dead::add);
-        assertThat(dead).containsExactly(new Dead(id, "mail"));
+        CompletableFuture<Dead> dead = new CompletableFuture<>();
+        try (EventReader pager = DeadJobPager.start(queue, dead::complete)) {
+            assertThat(join(dead)).isEqualTo(new Dead(id, "mail"));
+            assertThat(pager.isActive()).isTrue();
+        }
         cluster.await("the event is confirmed", () -> join(queue.readers()).kept() == 0);
         assertThat(join(queue.submit(new Finish(id, 3)))).isFalse();
         assertThat(join(queue.read(new Backlog()))).isZero();

@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
@@ -131,6 +133,25 @@ final class EventSubscribersTest {
 
         assertThatThrownBy(subscriber.receiveMessage(LIMIT)::value).hasMessageContaining("has taken over");
         expect(second, "b");
+    }
+
+    @Test
+    void theSubscriberOrStreamOfAnotherProcessTakesOverWhereTheReaderHasGotTo() {
+        AtomicReference<String> stored = new AtomicReference<>(Long.toString(before));
+        Supplier<CompletionStage<String>> bookmark = () -> CompletableFuture.completedFuture(stored.get());
+        TestProbe<EventDelivery<Pinned>> second = kit.createTestProbe();
+        subscribe(subscriber);
+        EventDelivery<Pinned> first = expect(subscriber, "a");
+        kit.spawn(MachineActor.create(client))
+                .tell(new SubscribeToEvents<>(READER, Pinned.class, second.getRef()).after(bookmark));
+        second.expectNoMessage();
+        stored.set(first.event().bookmark());
+        subscriber.stop();
+
+        stored.set(expect(second, "b").event().bookmark());
+        var third = BalsaStreams.events(client, READER, Pinned.class, bookmark).runWith(Sink.head(), kit.system());
+        second.stop();
+        assertThat(join(third).value().text()).isEqualTo("c");
     }
 
     @Test

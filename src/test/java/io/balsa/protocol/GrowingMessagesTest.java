@@ -38,6 +38,8 @@ final class GrowingMessagesTest {
             "Hello.replica.revision",
             "Hello.replica.schemas",
             "Hello.replica.diverged",
+            "Hello.replica.skipCauses",
+            "Hello.replica.wallMillis",
             "Hello.replica.shards.machines",
             "Hello.replica.shards.led.0.replaying",
             "Hello.replica.shards.led.0.obstacle",

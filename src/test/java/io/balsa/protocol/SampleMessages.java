@@ -10,6 +10,7 @@ import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
@@ -274,6 +275,8 @@ final class SampleMessages {
                 Optional.of(SHARDS),
                 Optional.of(3L),
                 Optional.of(CODE.schemas()),
-                Optional.of(true));
+                Optional.of(true),
+                Optional.of(List.of(new SkipCause(7, -3))),
+                Optional.of(1_800_000_000_000L));
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.DateStamp;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -10,6 +11,7 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.SkipCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -41,7 +44,13 @@ final class EntryFormatsTest {
                     new Payload.Verify(),
                     new Payload.Reconfigure(Configuration.of(Map.of(NodeId.of("node-1"), "a1"))
                             .atFormatLevel(FormatLevel.FOURTH)
-                            .with(new Decisions(1L << 33, 1L << 50, true, List.of(7L, 1L << 40))))));
+                            .with(new Decisions(1L << 33, 1L << 50, true, List.of(7L, 1L << 40))))),
+            FormatLevel.SIXTH,
+            List.of(
+                    new Payload.NoOp(Optional.of(new DateStamp(1L << 41, (1L << 41) + 5, 3_600_000, -7))),
+                    new Payload.Reconfigure(Configuration.of(Map.of(NodeId.of("node-1"), "a1"))
+                            .atFormatLevel(FormatLevel.SIXTH)
+                            .with(Decisions.NONE.skipping(7).with(new SkipCause(7, -3))))));
 
     /** All examples of one kind of entry at one level. */
     private record Kind(int level, int number, Entries entries) {
@@ -67,6 +76,14 @@ final class EntryFormatsTest {
         String advice = "write another encoding only from a new FormatLevel on, and go on reading this one";
 
         FormatExamples.check(kind.format(), kind.number(), kind.entries().toByteArray(), advice);
+    }
+
+    @Test
+    void theLaterPayloadsComeBackFromTheirBytes() {
+        LATER.values()
+                .forEach(payloads -> assertThat(Entries.decode(block(payloads).toByteArray()))
+                        .extracting(LogEntry::payload)
+                        .isEqualTo(payloads));
     }
 
     /** The versions of state machines follow all other fields, and only when there are some. */

@@ -144,6 +144,7 @@ final class ExhaustivenessTest {
                 new AdminRequest.MoveShards(TARGET, 1, operator.getRef(), List.of(), List.of(), false),
                 new Local.Digested(Digests.NONE, 0),
                 Local.Blocked.NO_MORE,
+                new Local.Abandoned(List.of()),
                 new Local.SkippedCommandApplied(0, 0),
                 new Local.StoreDamaged(-1, new IllegalStateException("of a state that was replaced")),
                 new Local.SnapshotDamaged("a file"),

@@ -11,6 +11,7 @@ import io.balsa.typed.Table;
 import io.balsa.typed.TypedDiskMachine;
 import io.balsa.typed.TypedMachine;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,6 +39,9 @@ public final class Depot {
     /** Starts the timer of a shelf, which adds an item, cancels the timer of another shelf, and starts itself again. */
     record Order(String shelf, long delayMillis, int repeats, String cancels) implements Command<Void> {}
 
+    /** Starts that timer for a date. */
+    record Book(Order order) implements Command<Void> {}
+
     record Cancel(String shelf) implements Command<Void> {}
 
     /** Waits until the shelf has an item. */
@@ -59,10 +63,11 @@ public final class Depot {
 
     /** More items are wanted than come, so that commands wait. Some timers repeat for ever. */
     public static Command<?> command(RandomGenerator random) {
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(11)) {
             case 0 -> new Put(shelf(random));
             case 1 -> new Cancel(shelf(random));
             case 2, 3 -> new Order(shelf(random), millis(random), random.nextInt(-1, 3), shelf(random));
+            case 10 -> new Book(new Order(shelf(random), millis(random), 0, shelf(random)));
             case 4, 5 -> new Roam(shelf(random), millis(random));
             default -> new Take(shelf(random), millis(random));
         };
@@ -125,6 +130,12 @@ public final class Depot {
         return before.thenStartTimer(order.shelf(), timer, Duration.ofMillis(order.delayMillis()));
     }
 
+    private static <S> Effect<S, Void> book(Book book, Instant date, int version) {
+        Order order = book.order();
+        Object timer = version == 2 ? new Delivery(order) : new Express(order);
+        return Effect.<S>none().thenStartTimer(order.shelf(), timer, date.plusMillis(order.delayMillis()));
+    }
+
     private static <S> Effect<S, Void> deliver(Shelves<S> shelves, Order order, Origin origin, int version) {
         Effect<S, Void> done = add(shelves, order.shelf(), version == 2 ? "delivery" : "express", origin)
                 .thenCancelTimer(order.cancels());
@@ -169,6 +180,7 @@ public final class Depot {
         private Handlers<Counts> withEffects(Handlers<Counts> first) {
             return first.onCommand(Take.class, (state, take, origin) -> take(new InState(state), take, origin))
                     .onCommand(Roam.class, (state, roam, origin) -> roam(new InState(state), roam, origin))
+                    .onCommand(Book.class, (state, book, origin, date) -> book(book, date, version))
                     .onCommand(Order.class, (state, order) -> order(Effect.<Counts>none(), order, version))
                     .onCommand(
                             Cancel.class, (state, of) -> Effect.<Counts>none().thenCancelTimer(of.shelf()))
@@ -225,6 +237,7 @@ public final class Depot {
         private DiskHandlers withEffects(DiskHandlers first) {
             return first.onCommandWithEffect(Take.class, (store, take, origin) -> take(in(store), take, origin))
                     .onCommandWithEffect(Roam.class, (store, roam, origin) -> roam(in(store), roam, origin))
+                    .onCommandWithEffect(Book.class, (store, book, origin, date) -> book(book, date, version))
                     .onCommandWithEffect(Order.class, (store, order, origin) -> order(Effect.none(), order, version))
                     .onCommandWithEffect(
                             Cancel.class, (store, of, origin) -> Effect.none().thenCancelTimer(of.shelf()))

@@ -4,6 +4,7 @@ import io.balsa.machine.HostedMachine;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.StateMachine;
+import io.balsa.model.DateStamp;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import io.balsa.typed.Typed;
@@ -17,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,6 +54,7 @@ import java.util.function.Supplier;
 public final class MachineTestKit<M extends StateMachine> {
     private static final long OWN_SESSION = 1;
     private static final String READER = "MachineTestKit";
+    private static final Instant FIRST_DATE = Instant.parse("2000-01-01T00:00:00Z");
 
     private final Supplier<M> factory;
     private final Set<Long> sessions = new HashSet<>(Set.of(OWN_SESSION));
@@ -63,15 +66,19 @@ public final class MachineTestKit<M extends StateMachine> {
     private long index;
     private long time;
 
+    /** The date minus the log time, in milliseconds. */
+    private long dateOffset = FIRST_DATE.toEpochMilli();
+
     private MachineTestKit(Supplier<M> factory) {
         this.factory = Objects.requireNonNull(factory, "machine");
         this.machine = newMachine();
         this.hosted = HostedMachine.of(machine);
         this.version = typed().oldestVersion();
+        stampDate();
     }
 
     /**
-     * Begins with an empty machine in its newest version, at log time 0.
+     * Begins with an empty machine in its newest version, at log time 0, on 1 January 2000.
      *
      * @param machine makes a new machine at each call
      * @throws IllegalArgumentException when it is not a typed machine
@@ -165,8 +172,8 @@ public final class MachineTestKit<M extends StateMachine> {
     }
 
     /**
-     * Moves log time on, in whole milliseconds. Each timer fires, and each wait ends, exactly at its time, so a timer
-     * that a handler starts on the way fires too. Each such moment takes an index, as in a cluster.
+     * Moves log time and the date on, in whole milliseconds. Each timer fires, and each wait ends, exactly at its time,
+     * so a timer that a handler starts on the way fires too. Each such moment takes an index, as in a cluster.
      *
      * @throws IllegalArgumentException when the span is negative
      */
@@ -181,6 +188,28 @@ public final class MachineTestKit<M extends StateMachine> {
             deliverAnswers();
         }
         time = Math.max(time, until);
+    }
+
+    /**
+     * Lets the date leap while log time stands still, as in an outage. The timers for all dates up to this one fire.
+     *
+     * @throws IllegalArgumentException when it is before the present {@link #date}, or after the year 9999
+     */
+    public void setDate(Instant date) {
+        dateOffset = TestClock.checked(date, date()) - time;
+        stampDate();
+        timePasses(Duration.ZERO);
+    }
+
+    /** Returns the date that a handler would get now. */
+    public Instant date() {
+        return Instant.ofEpochMilli(dateOffset + time);
+    }
+
+    private void stampDate() {
+        typed().applyDateStamp(
+                        new Origin(index, time, 0),
+                        new DateStamp(dateOffset + time, dateOffset + time, DateStamp.LAST_DATE, 0));
     }
 
     /** Returns the id of a new session, which handlers see as {@code origin.session()}. It never expires by itself. */
@@ -277,6 +306,7 @@ public final class MachineTestKit<M extends StateMachine> {
         while (version < wanted) {
             typed().upgrade(version + 1);
             version++;
+            stampDate();
         }
         return this;
     }

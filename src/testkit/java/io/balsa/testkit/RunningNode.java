@@ -10,6 +10,7 @@ import io.balsa.machine.context.Task;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
 import io.balsa.startup.ActorSystemStarter;
 import io.balsa.threads.Waits;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -40,9 +43,9 @@ final class RunningNode {
     private volatile boolean crashed;
 
     /** Starts the node, and returns when it has recovered from its folder. */
-    RunningNode(Config config, StateMachine machine) {
+    RunningNode(Config config, StateMachine machine, LongSupplier wallMillis) {
         this.machine = machine;
-        this.raft = Raft.start(config, machine);
+        this.raft = Raft.startWithClock(config, machine, wallMillis);
         this.system = raft.internals().system();
         this.failure = raft.internals().failure().toCompletableFuture();
         Config complete = system.settings().config();
@@ -67,6 +70,13 @@ final class RunningNode {
 
     CompletableFuture<Throwable> failureOfShard() {
         return raft.internals().shards().firstPoison();
+    }
+
+    /** Whether the state machines that keep a date have reached this one, in each group that this node leads. */
+    boolean hasAppliedAsLeader(long date) {
+        Stream<NodeView> groups = Stream.concat(
+                Stream.of(raft.internals().view()), raft.internals().shards().views());
+        return !isRunning() || groups.filter(NodeView::isLeader).allMatch(group -> group.hasAppliedDate(date));
     }
 
     void dropMessages(Address other, boolean drop) {

@@ -7,9 +7,11 @@ import io.balsa.sim.machine.MachineSimulation.FollowUp;
 import io.balsa.sim.machine.MachineSimulation.Generator;
 import io.balsa.sim.replay.Code;
 import io.balsa.sim.replay.Step;
+import io.balsa.sim.server.SimEnvironment;
 import io.balsa.typed.Command;
 import java.io.Serializable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,21 +67,22 @@ public final class Simulation<M extends StateMachine> {
     private final Optional<Code<?>> old;
     private final List<Generator> generators;
     private final List<FollowUp<?, ?>> followUps;
-    private final long firstSeed;
-    private final int seeds;
+    private final Seeds seeds;
+
+    /** @param date at which each begins, in ms since 1970 */
+    private record Seeds(long first, int count, long date) {}
 
     private Simulation(
             Code<M> code,
             Optional<Code<?>> old,
             List<Generator> generators,
             List<FollowUp<?, ?>> followUps,
-            long firstSeed,
-            int seeds) {
+            Seeds seeds) {
         this.code = code;
         this.old = old;
         this.generators = generators;
         this.followUps = followUps;
-        this.firstSeed = firstSeed;
+
         this.seeds = seeds;
     }
 
@@ -107,7 +110,12 @@ public final class Simulation<M extends StateMachine> {
     /** Begins a simulation of 20 seeds, from seed 1 on. The machine may be typed, on bytes, or several. */
     public static <M extends StateMachine> Simulation<M> of(Factory<M> machine) {
         Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of(), List.of());
-        return new Simulation<>(code, Optional.empty(), List.of(), List.of(), 1, DEFAULT_SEEDS);
+        return new Simulation<>(
+                code,
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                new Seeds(1, DEFAULT_SEEDS, SimEnvironment.WALL_CLOCK_AT_START));
     }
 
     /**
@@ -135,7 +143,7 @@ public final class Simulation<M extends StateMachine> {
     public <R, C extends Command<R>> Simulation<M> onReply(Class<C> type, ReplyGenerator<C, R> generator) {
         FollowUp<C, R> followUp = new FollowUp<>(
                 Objects.requireNonNull(type, "type"), Objects.requireNonNull(generator, "generator")::next);
-        return new Simulation<>(code, old, generators, append(followUps, followUp), firstSeed, seeds);
+        return new Simulation<>(code, old, generators, append(followUps, followUp), seeds);
     }
 
     /**
@@ -155,7 +163,7 @@ public final class Simulation<M extends StateMachine> {
 
     private Simulation<M> with(Step.Kind kind, String machine, Function<RandomGenerator, ?> function) {
         Generator generator = new Generator(kind, machine, Objects.requireNonNull(function, "generator"));
-        return new Simulation<>(code, old, append(generators, generator), followUps, firstSeed, seeds);
+        return new Simulation<>(code, old, append(generators, generator), followUps, seeds);
     }
 
     /**
@@ -174,7 +182,7 @@ public final class Simulation<M extends StateMachine> {
     private Simulation<M> withInvariant(String name, Predicate<? super M> condition) {
         Code.Invariant<M> invariant = new Code.Invariant<>(name, Objects.requireNonNull(condition, "condition"));
         Code<M> checked = new Code<>(code.factory(), append(code.invariants(), invariant), code.allowedReads());
-        return new Simulation<>(checked, old, generators, followUps, firstSeed, seeds);
+        return new Simulation<>(checked, old, generators, followUps, seeds);
     }
 
     /**
@@ -199,7 +207,7 @@ public final class Simulation<M extends StateMachine> {
             throw new IllegalArgumentException("a blank name allows no read: pass the name that the failure gives");
         }
         Code<M> allowing = new Code<>(code.factory(), code.invariants(), append(code.allowedReads(), name));
-        return new Simulation<>(allowing, old, generators, followUps, firstSeed, seeds);
+        return new Simulation<>(allowing, old, generators, followUps, seeds);
     }
 
     /**
@@ -209,7 +217,7 @@ public final class Simulation<M extends StateMachine> {
      */
     public Simulation<M> upgradeFrom(Factory<?> oldMachine) {
         Code<?> before = Code.withoutInvariants(Objects.requireNonNull(oldMachine, "oldMachine"));
-        return new Simulation<>(code, Optional.of(before), generators, followUps, firstSeed, seeds);
+        return new Simulation<>(code, Optional.of(before), generators, followUps, seeds);
     }
 
     /**
@@ -221,12 +229,18 @@ public final class Simulation<M extends StateMachine> {
         if (count < 1) {
             throw new IllegalArgumentException(count + " seeds would test nothing: run at least 1");
         }
-        return new Simulation<>(code, old, generators, followUps, firstSeed, count);
+        return new Simulation<>(code, old, generators, followUps, new Seeds(seeds.first(), count, seeds.date()));
+    }
+
+    /** Sets the date at which each seed begins. The default is 2027-01-15T08:00:00Z. It leaps with log time. */
+    public Simulation<M> date(Instant first) {
+        Seeds dated = new Seeds(seeds.first(), seeds.count(), TestClock.checked(first, Instant.EPOCH));
+        return new Simulation<>(code, old, generators, followUps, dated);
     }
 
     /** Sets the first seed; the others follow it. Pass a number that changes to run new seeds in each build. */
     public Simulation<M> firstSeed(long seed) {
-        return new Simulation<>(code, old, generators, followUps, seed, seeds);
+        return new Simulation<>(code, old, generators, followUps, new Seeds(seed, seeds.count(), seeds.date()));
     }
 
     /** Runs only this seed, to repeat a failure. A seed takes another course with another version of Balsa. */
@@ -243,8 +257,8 @@ public final class Simulation<M extends StateMachine> {
      * @throws IllegalArgumentException when the factory cannot be serialized, or lacks a machine that is named
      */
     public Report run() {
-        return new Report(MachineSimulation.run(
-                new MachineSimulation.Plan(code, old, generators, followUps, firstSeed, seeds, PATIENCE)));
+        return new Report(MachineSimulation.run(new MachineSimulation.Plan(
+                code, old, generators, followUps, seeds.first(), seeds.count(), seeds.date(), PATIENCE)));
     }
 
     private static <T> List<T> append(List<T> list, T last) {

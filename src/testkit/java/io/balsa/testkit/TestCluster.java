@@ -7,11 +7,13 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.shard.ShardFailure;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -44,6 +46,7 @@ public final class TestCluster implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final Builder options;
+    private final TestClock clock = new TestClock();
     private final ClusterFiles files = ClusterFiles.create();
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
     private final List<Connection> clients = new CopyOnWriteArrayList<>();
@@ -66,18 +69,21 @@ public final class TestCluster implements AutoCloseable {
         private final Config settings;
         private final Duration timeout;
         private final boolean allowsFailures;
+        private final OptionalLong date;
 
         private Builder(
                 Supplier<? extends StateMachine> machines,
                 int nodes,
                 Config settings,
                 Duration timeout,
-                boolean allowsFailures) {
+                boolean allowsFailures,
+                OptionalLong date) {
             this.machines = Objects.requireNonNull(machines, "machines");
             this.nodes = nodes;
             this.settings = settings;
             this.timeout = timeout;
             this.allowsFailures = allowsFailures;
+            this.date = date;
         }
 
         /** Sets the number of nodes, from 1 on. All of them vote. The default is 3. */
@@ -85,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
             if (count < 1) {
                 throw new IllegalArgumentException("a cluster cannot have " + count + " nodes: ask for at least 1");
             }
-            return new Builder(machines, count, settings, timeout, allowsFailures);
+            return new Builder(machines, count, settings, timeout, allowsFailures, date);
         }
 
         /** Does {@link #settings} for one setting, such as {@code setting("raft.client.timeout", "2 s")}. */
@@ -105,7 +111,7 @@ public final class TestCluster implements AutoCloseable {
          */
         public Builder settings(Config more) {
             Config all = ClusterSettings.checked(more).withFallback(settings);
-            return new Builder(machines, nodes, all, timeout, allowsFailures);
+            return new Builder(machines, nodes, all, timeout, allowsFailures, date);
         }
 
         /** Sets the time limit of each wait. The default is one minute; the start has no less, the end 30 s. */
@@ -113,7 +119,7 @@ public final class TestCluster implements AutoCloseable {
             if (limit.isNegative() || limit.isZero()) {
                 throw new IllegalArgumentException("a timeout of " + limit + " ends every wait: use a positive one");
             }
-            return new Builder(machines, nodes, settings, limit, allowsFailures);
+            return new Builder(machines, nodes, settings, limit, allowsFailures, date);
         }
 
         /**
@@ -121,7 +127,18 @@ public final class TestCluster implements AutoCloseable {
          * TestNode#failure} has the cause.
          */
         public Builder allowFailures() {
-            return new Builder(machines, nodes, settings, timeout, true);
+            return new Builder(machines, nodes, settings, timeout, true, date);
+        }
+
+        /** Sets the date at which the clocks of the nodes begin, from 1970 on. The default is that of this host. */
+        public Builder date(Instant first) {
+            return new Builder(
+                    machines,
+                    nodes,
+                    settings,
+                    timeout,
+                    allowsFailures,
+                    OptionalLong.of(TestClock.checked(first, Instant.EPOCH)));
         }
 
         /**
@@ -143,6 +160,7 @@ public final class TestCluster implements AutoCloseable {
 
     private TestCluster(Builder options) {
         this.options = options;
+        options.date.ifPresent(clock::set);
     }
 
     /**
@@ -165,7 +183,7 @@ public final class TestCluster implements AutoCloseable {
      * @param machines creates a new, empty state machine for each start of a node
      */
     public static Builder of(Supplier<? extends StateMachine> machines) {
-        return new Builder(machines, 3, ConfigFactory.empty(), DEFAULT_TIMEOUT, false);
+        return new Builder(machines, 3, ConfigFactory.empty(), DEFAULT_TIMEOUT, false, OptionalLong.empty());
     }
 
     static Builder singleNode() {
@@ -297,6 +315,25 @@ public final class TestCluster implements AutoCloseable {
                         leader, lastIndexByTerm.get(states.of(leader).term()));
             });
         });
+    }
+
+    /** Returns the date on the clocks of the nodes. */
+    public Instant date() {
+        return Instant.ofEpochMilli(clock.millis());
+    }
+
+    /**
+     * Moves the clocks of all nodes forward, and waits until each group that has a leader has applied that date. So its
+     * timers up to that date have fired. Log time does not change.
+     *
+     * @throws IllegalArgumentException when it is before the present {@link #date}, or after the year 9999
+     */
+    public void setDate(Instant date) {
+        long millis = TestClock.checked(date, date());
+        clock.set(millis + TestClock.MARGIN);
+        await("the leaders have applied the date " + date, () -> nodes.stream()
+                .flatMap(node -> node.process().stream())
+                .allMatch(running -> running.hasAppliedAsLeader(millis)));
     }
 
     /**

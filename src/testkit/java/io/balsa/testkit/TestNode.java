@@ -32,6 +32,8 @@ public final class TestNode {
     /** Nodes reach each other when they have the same number here. */
     private volatile int side;
 
+    private volatile long clockError;
+
     TestNode(TestCluster cluster, String id, ReservedPort port, Supplier<? extends StateMachine> machines) {
         this.cluster = cluster;
         this.id = id;
@@ -111,6 +113,11 @@ public final class TestNode {
         });
     }
 
+    /** Sets this node's clock ahead of the {@linkplain TestCluster#date cluster's}, or behind it if negative. */
+    public void setClockError(Duration ahead) {
+        clockError = ahead.toMillis();
+    }
+
     /** Cuts this node off from all others, until {@link TestCluster#heal}. See {@link TestCluster#partition}. */
     public void isolate() {
         cluster.partition(this);
@@ -172,7 +179,7 @@ public final class TestNode {
                     + " returned the same object twice: pass a constructor, such as Bank::new");
         }
         Config config = cluster.config().withValue("raft.node-id", ConfigValueFactory.fromAnyRef(id));
-        process = new RunningNode(config, machine);
+        process = new RunningNode(config, machine, () -> cluster.date().toEpochMilli() + clockError);
         machines = code;
         Future<?> unused =
                 process.failure().acceptEither(process.failureOfShard(), cause -> cluster.failed(this, cause));

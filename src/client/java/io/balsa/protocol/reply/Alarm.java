@@ -67,6 +67,18 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** This node keeps the folder of a shard that has moved away, because the shard may lack some of its entries. */
     public static final String FOLDER_KEPT = "folder-kept";
 
+    /** This server's clock differs from those of other voters, or the clocks are behind the date in the log. */
+    public static final String CLOCK_DIFFERS = "clock-differs";
+
+    /** A reader has reported that it does not get past an event. */
+    public static final String READER_STUCK = "reader-stuck";
+
+    /** A typed state machine lets no more commands wait. */
+    public static final String STASH_FULL = "stash-full";
+
+    /** A timer is more than a minute late, or a skip has set it aside. */
+    public static final String TIMERS_OVERDUE = "timers-overdue";
+
     /** The names of all alarms of this version. */
     public static final List<String> NAMES = List.of(
             OTHER_HISTORY,
@@ -86,5 +98,9 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             SNAPSHOT_REFUSED,
             MACHINES_DIFFER,
             SHARD_PLACEMENT,
-            FOLDER_KEPT);
+            FOLDER_KEPT,
+            CLOCK_DIFFERS,
+            READER_STUCK,
+            STASH_FULL,
+            TIMERS_OVERDUE);
 }

@@ -64,13 +64,52 @@ public sealed interface EffectRequest {
     record Release(List<Ticket> tickets) implements EffectRequest {
         @Override
         public byte[] encode() {
-            return Words.join(
-                    "Release",
-                    tickets.stream()
-                            .flatMap(ticket -> Stream.of(ticket.index(), ticket.time()))
-                            .toArray());
+            return Words.joinTickets("Release", tickets);
         }
     }
+
+    /**
+     * The command that says that answers were handed to their clients. They stay for repetitions while there is room.
+     */
+    record HandedOver(List<Ticket> tickets) implements OfSixthLevel {
+        @Override
+        public byte[] encode() {
+            return Words.joinTickets("HandedOver", tickets);
+        }
+    }
+
+    /** The leader's command that ends the waits of the stashed commands with these indexes. */
+    record Abandon(List<Long> indexes) implements OfSixthLevel {
+        @Override
+        public byte[] encode() {
+            return Words.join("Abandon", indexes.toArray());
+        }
+    }
+
+    /**
+     * The command that says that a reader does not get past an event.
+     *
+     * @param position of that event, or 0 for the first one that the reader has not confirmed
+     * @param problem is shortened, and keeps only the printable characters of ASCII
+     */
+    record Stuck(String reader, long position, String problem) implements OfSixthLevel {
+        private static final int LONGEST_PROBLEM = 200;
+
+        public Stuck {
+            Words.requireName(reader);
+            Words.requireAtLeast(0, position);
+            problem = problem.substring(0, Math.min(problem.length(), LONGEST_PROBLEM))
+                    .replaceAll("[^ -~]", "?");
+        }
+
+        @Override
+        public byte[] encode() {
+            return Words.join("Stuck", reader, position, problem);
+        }
+    }
+
+    /** A command that a state machine refuses below format level 6, as a node of 1.1.0 does. */
+    sealed interface OfSixthLevel extends EffectRequest {}
 
     /** The command that ends the wait of a stashed command, and keeps its answer for a client that asks again. */
     record EndWait(Ticket ticket) implements EffectRequest {
@@ -84,8 +123,13 @@ public sealed interface EffectRequest {
      * The query for the events after a position. It can wait until there is one.
      *
      * @param skip how many bytes of the first event the reader has already
+     * @param dated whether the reply is to have dates and the source. A node of 1.1.0 refuses that
      */
-    record ReadEvents(String reader, long after, int skip) implements EffectRequest {
+    record ReadEvents(String reader, long after, int skip, boolean dated) implements EffectRequest {
+        public ReadEvents(String reader, long after, int skip) {
+            this(reader, after, skip, false);
+        }
+
         public ReadEvents {
             Words.requireName(reader);
             Words.requireAtLeast(CONFIRMED, after);
@@ -94,7 +138,7 @@ public sealed interface EffectRequest {
 
         @Override
         public byte[] encode() {
-            return Words.join("ReadEvents", reader, after, skip);
+            return Words.join(dated ? "ReadDatedEvents" : "ReadEvents", reader, after, skip);
         }
     }
 
@@ -106,11 +150,19 @@ public sealed interface EffectRequest {
         }
     }
 
-    /** The query for the answer to a stashed command. It can wait until there is one. */
-    record ReadAnswer(Ticket ticket) implements EffectRequest {
+    /**
+     * The query for the answer to a stashed command. It can wait until there is one.
+     *
+     * @param marked whether the answer may be marked as {@link CutShort}. A node of 1.1.0 refuses that
+     */
+    record ReadAnswer(Ticket ticket, boolean marked) implements EffectRequest {
+        public ReadAnswer(Ticket ticket) {
+            this(ticket, false);
+        }
+
         @Override
         public byte[] encode() {
-            return Words.join("ReadAnswer", ticket.index(), ticket.time());
+            return Words.joinTickets(marked ? "ReadMarkedAnswer" : "ReadAnswer", List.of(ticket));
         }
     }
 
@@ -148,6 +200,14 @@ public sealed interface EffectRequest {
                     .getBytes(US_ASCII);
         }
 
+        private static byte[] joinTickets(String name, List<Ticket> tickets) {
+            return join(
+                    name,
+                    tickets.stream()
+                            .flatMap(ticket -> Stream.of(ticket.index(), ticket.time()))
+                            .toArray());
+        }
+
         private static EffectRequest parse(byte[] request) {
             String[] words =
                     new String(request, US_ASCII).substring(PREFIX.length()).split(" ", -1);
@@ -158,6 +218,17 @@ public sealed interface EffectRequest {
                 case "Release" -> new Release(tickets(words));
                 case "EndWait" -> new EndWait(tickets(words).get(0));
                 case "ReadEvents" -> new ReadEvents(words[1], Long.parseLong(words[2]), Integer.parseInt(words[3]));
+                case "ReadDatedEvents" ->
+                    new ReadEvents(words[1], Long.parseLong(words[2]), Integer.parseInt(words[3]), true);
+                case "ReadMarkedAnswer" -> new ReadAnswer(tickets(words).get(0), true);
+                case "HandedOver" -> new HandedOver(tickets(words));
+                case "Abandon" ->
+                    new Abandon(Stream.of(words).skip(1).map(Long::valueOf).toList());
+                case "Stuck" ->
+                    new Stuck(
+                            words[1],
+                            Long.parseLong(words[2]),
+                            String.join(" ", List.of(words).subList(3, words.length)));
                 case "ListReaders" -> new ListReaders();
                 case "ReadAnswer" -> new ReadAnswer(tickets(words).get(0));
                 default -> throw new IllegalArgumentException(words[0]);

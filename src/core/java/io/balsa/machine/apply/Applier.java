@@ -18,6 +18,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
+import io.balsa.model.SkipCause;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
@@ -115,7 +116,10 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
     public record SnapshotEnded(OptionalLong size) implements ApplierMessage {}
 
     /** A committed configuration names these commands as skipped. */
-    public record Skip(List<Long> indexes) implements ApplierMessage {}
+    public record Skip(List<Long> indexes, List<SkipCause> causes) implements ApplierMessage {}
+
+    /** Looks for stashed commands whose clients have gone. Answered with {@link Local.Abandoned}. */
+    public record FindAbandoned(long term) implements ApplierMessage {}
 
     /** Says whether the state is known to be wrong, so that no query may be answered. */
     public record Suspended(boolean suspended) implements ApplierMessage {}
@@ -186,6 +190,8 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
                 .onMessage(MachinesMissing.class, now -> run(() -> snapshots.setMissingMachines(now.names())))
                 .onMessage(Suspended.class, replica -> run(() -> queries.setSuspended(replica.suspended())))
                 .onMessage(LeadershipEnded.class, ended -> run(queries::refuseWaitingForChange))
+                .onMessage(
+                        FindAbandoned.class, find -> run(() -> state.effects().findAbandoned(find.term())))
                 .onMessage(Digester.GetHash.class, get -> run(() -> digester.answer(get, lastApplied)))
                 .onSignal(PostStop.class, stop -> run(this::close))
                 .build();
@@ -234,11 +240,12 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         poison.restored(lastApplied, snapshot.members());
         commitIndex = Math.max(commitIndex, lastApplied);
         parts.applied().advance(lastApplied);
+        state.effects().applied(lastApplied);
         subscriptions.skipTo(lastApplied);
     }
 
     private Behavior<ApplierMessage> onSkip(Skip skip) {
-        poison.announce(skip.indexes(), lastApplied);
+        poison.announce(skip.indexes(), skip.causes(), lastApplied);
         return run(this::advance);
     }
 
@@ -351,6 +358,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         parts.applied().uses(sessions.usage()); // first, so that it is never older than the index
         parts.applied().advance(lastApplied);
         parts.applied().expiresAt(sessions.nextExpiry());
+        state.effects().applied(lastApplied);
         store.requireHeap(parts.applied().usage().onDisk());
         store.poll();
         if (last && queries.isEmpty() && !snapshots.isDue()) {

@@ -26,6 +26,7 @@ final class ReplicatedState {
     private final StoreHost store;
     private final Generations generations;
     private final ReplayCheck replay;
+    private final EffectHost effects;
     private int formatLevel;
 
     ReplicatedState(
@@ -43,7 +44,12 @@ final class ReplicatedState {
         this.store = store;
         this.generations = new Generations(machine, sessions, context.parts().applied());
         this.replay = new ReplayCheck(context.parts(), context.log());
+        this.effects = new EffectHost(context, sessions, store);
         useFormats(FormatLevel.FIRST, 0);
+    }
+
+    EffectHost effects() {
+        return effects;
     }
 
     ReplayCheck replay() {
@@ -64,6 +70,9 @@ final class ReplicatedState {
     void apply(LogEntry entry, Runnable suspend) {
         Interrupts.clear(); // the machine may have left one when it was asked for its digest or size
         poison.begin(entry.index());
+        if (entry.payload() instanceof Payload.NoOp empty && empty.date().isPresent()) {
+            effects.stamp(entry, empty.date().get());
+        }
         try {
             sessions.begin(entry.index(), entry.time());
             applyPayload(entry, suspend);
@@ -110,6 +119,7 @@ final class ReplicatedState {
     private void useFormats(int level, long index) {
         formatLevel = level;
         store.formatLevel(level);
+        effects.formatLevel(level);
         machine.aware().formatLevel(level, index);
     }
 }

@@ -3,7 +3,9 @@ package io.balsa.machine.context;
 import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.quota.Usage;
+import io.balsa.model.EffectReport;
 import io.balsa.store.Engine;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,9 +16,36 @@ import java.util.Optional;
 public final class AppliedIndex {
     private volatile long index;
     private volatile long generation;
+    private volatile long date;
     private volatile long nextExpiry = SessionMachine.NEVER;
     private volatile Usage usage = Usage.NONE;
     private volatile Optional<Engine.Stats> engine = Optional.empty();
+
+    private volatile Effects effects = new Effects(0, 0, List.of());
+
+    /**
+     * The reports of the typed state machines after an entry, which may be half a second older than the last one.
+     *
+     * @param appliedAt when that entry was applied, by the server's monotonic clock
+     */
+    public record Effects(long index, long appliedAt, List<EffectReport> reports) {}
+
+    /** Returns the date of the last applied stamp; 0 before the first, and {@code NEVER} if the group needs none. */
+    public long date() {
+        return date;
+    }
+
+    public void reachesDate(long next) {
+        date = next;
+    }
+
+    public Effects effects() {
+        return effects;
+    }
+
+    public void reports(Effects now) {
+        effects = now;
+    }
 
     /** Returns the last applied index, 0 before the first. */
     public long get() {

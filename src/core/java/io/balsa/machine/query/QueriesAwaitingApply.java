@@ -4,6 +4,7 @@ import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.machine.HostAware;
 import io.balsa.machine.HostedMachine;
+import io.balsa.machine.HostedMachines;
 import io.balsa.machine.Interrupts;
 import io.balsa.machine.Watchable;
 import io.balsa.machine.context.ApplierContext;
@@ -17,6 +18,7 @@ import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.WaitingList;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.WaitingListReply;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -220,6 +222,7 @@ public final class QueriesAwaitingApply {
         ClientRequest.Query query = asked.query();
         try {
             tellCircumstances(query);
+            renewLease(query.queries()[0], query.waitMillis().orElseThrow());
             BooleanSupplier condition = Interrupts.clearedAfter(() -> watchable.readyFor(query.queries()[0]));
             BooleanSupplier ready = () -> Interrupts.clearedAfter(condition::getAsBoolean);
             if (inBackground.isNeededFor(query) && ready.getAsBoolean()) {
@@ -236,6 +239,14 @@ public final class QueriesAwaitingApply {
                 QueryAnswers.reject(query, Reason.REFUSED);
             }
         }
+    }
+
+    /** The query may be that of a stashed command's client. */
+    private void renewLease(byte[] query, long waitMillis) {
+        HostedMachines machines = machine.members();
+        long granted = Math.max(0, Math.min(waitMillis, ClientRequest.Query.LONGEST_WAIT.toMillis()));
+        machines.abilityFor(query, HostedMachine::effects)
+                .ifPresent(effects -> effects.onWaitingQuery(machines.contentOf(query), Duration.ofMillis(granted)));
     }
 
     private void answerSomewhere(PendingQuery asked) {

@@ -4,14 +4,12 @@ import io.balsa.InternalApi;
 import io.balsa.machine.DueHandlerException;
 import io.balsa.model.Advice;
 import io.balsa.model.ShardSet;
+import io.balsa.model.SkipCause;
 
 /** A state machine has thrown an exception or an error while it applied a committed command. */
 @InternalApi
 public final class PoisonCommandException extends IllegalStateException {
     private static final int LONGEST_CAUSE = 500;
-
-    private static final String OF_A_TIMER = ". A timer takes two skips: after the first the due timers fire one at"
-            + " each entry, and the second puts the one that fails off by a day";
 
     private final String problem;
 
@@ -25,9 +23,13 @@ public final class PoisonCommandException extends IllegalStateException {
         return problem;
     }
 
+    /** Returns what has failed, as {@link SkipCause#timer} names it. */
+    long timer() {
+        return getCause() instanceof DueHandlerException due ? due.timer() : SkipCause.COMMAND;
+    }
+
     private static String problem(long index, String machine, Throwable cause) {
-        return "the state machine " + machine + " has failed at index " + index + ": " + oneLine(cause)
-                + (cause instanceof DueHandlerException ? OF_A_TIMER : "");
+        return "the state machine " + machine + " has failed at index " + index + ": " + oneLine(cause);
     }
 
     private static String message(String group, long index, String problem) {

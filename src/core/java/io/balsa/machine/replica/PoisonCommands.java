@@ -14,6 +14,7 @@ import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.ReplicaFiles;
@@ -21,7 +22,9 @@ import io.balsa.store.BufferedStore;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -45,6 +48,7 @@ import org.slf4j.Logger;
  * </ol>
  *
  * <p>The handler of a timer fails at whatever entry has made it due, and that entry is treated in the same way.
+ * The configuration then names the timer too, as a {@link SkipCause}.
  *
  * <p>A server that was down meanwhile may have applied the command with other code. It finds that out when it applies
  * the configuration, and is suspended. This needs a server to know whether it has skipped the command, so it takes no
@@ -66,6 +70,8 @@ public final class PoisonCommands {
 
     /** The commands to skip that this server has not reached yet. */
     private final Set<Long> announced = new TreeSet<>();
+
+    private final Map<Long, SkipCause> announcedCauses = new HashMap<>();
 
     /** The commands that this server has skipped, and whose configuration it has not applied yet. */
     private final Set<Long> skippedAhead = new TreeSet<>();
@@ -118,7 +124,7 @@ public final class PoisonCommands {
         if (!announced.isEmpty() && announced.remove(index)) {
             log.warn("The command at index {} is skipped, as an operator has decided", index);
             skippedAhead.add(index);
-            sessions.skip(index);
+            sessions.skip(index, Optional.ofNullable(announcedCauses.remove(index)));
         }
     }
 
@@ -188,7 +194,7 @@ public final class PoisonCommands {
             // Without a copy of the state a failure could not be undone, so the command is not tried now. With the file
             // deleted, the next start applies the command like any other.
             files.deletePoisonIndex();
-            block("the state machine has failed at index " + suspect + " before the last start");
+            block("the state machine has failed at index " + suspect + " before the last start", Optional.empty());
         }
         files.deleteState();
     }
@@ -207,7 +213,9 @@ public final class PoisonCommands {
             sessions.read(new DataInputStream(in));
             versions.restore(in);
         });
-        block(again.get().problem());
+        block(
+                again.get().problem(),
+                Optional.of(new SkipCause(suspect, again.get().timer())));
     }
 
     /**
@@ -255,7 +263,10 @@ public final class PoisonCommands {
     }
 
     /** A committed configuration names these commands as skipped. */
-    public void announce(List<Long> indexes, long lastApplied) {
+    public void announce(List<Long> indexes, List<SkipCause> causes, long lastApplied) {
+        causes.stream()
+                .filter(cause -> cause.index() > lastApplied)
+                .forEach(cause -> announcedCauses.put(cause.index(), cause));
         indexes.stream().filter(index -> index > lastApplied).forEach(announced::add);
         blocked = blocked && !announced.contains(suspect);
     }
@@ -278,18 +289,19 @@ public final class PoisonCommands {
     public void restored(long index, Configuration configuration) {
         recorded = configuration.decisions().skipped();
         announced.removeIf(skipped -> skipped <= index);
+        announcedCauses.keySet().retainAll(announced);
         skippedAhead.clear();
         if (suspect != 0 && suspect <= index) {
             unblock();
         }
     }
 
-    private void block(String problem) {
+    private void block(String problem, Optional<SkipCause> cause) {
         blocked = true;
         context.timers()
                 .startSingleTimer(
                         endOfPause, FIRST_PAUSE.multipliedBy(1L << Math.min(failedRetries++, MOST_DOUBLINGS)));
-        parts.raft().tell(new Local.Blocked(suspect, problem));
+        parts.raft().tell(new Local.Blocked(suspect, problem, cause));
     }
 
     private void unblock() {

@@ -7,6 +7,7 @@ import io.balsa.machine.quota.Usage;
 import io.balsa.model.Configuration;
 import io.balsa.model.Invariant;
 import io.balsa.model.Payload;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.SessionList;
 import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.protocol.reply.RefusedCommand;
@@ -162,9 +163,9 @@ public final class Sessions {
     }
 
     /** Makes {@link #apply} refuse the command of the next entry, without calling the machine. */
-    public void skip(long next) {
+    public void skip(long next, Optional<SkipCause> cause) {
         skipped = next;
-        machine.members().all(HostedMachine::effects).forEach(effects -> effects.skip(next));
+        machine.members().all(HostedMachine::effects).forEach(effects -> effects.skip(next, cause));
     }
 
     /** Applies the command of the current entry, unless it was applied before or its session refuses it. */

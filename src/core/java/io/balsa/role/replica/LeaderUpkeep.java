@@ -10,6 +10,7 @@ import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
@@ -24,6 +25,8 @@ final class LeaderUpkeep implements Replica.Upkeep {
     private final Replica.Proposer leader;
     private final VerificationSchedule schedule;
     private final LearnerCheck learners;
+    private final DateStamps dates;
+    private final AbandonedWaiters waiters;
     private final long electedAt;
     private long snapshotAskedAt;
     private long snapshotAskedFor = -1;
@@ -35,6 +38,8 @@ final class LeaderUpkeep implements Replica.Upkeep {
         this.leader = leader;
         this.schedule = new VerificationSchedule(node, own.digestCheck, this::propose);
         this.learners = new LearnerCheck(node, own, schedule);
+        this.dates = new DateStamps(node, own.clocks, applied, leader);
+        this.waiters = new AbandonedWaiters(node, applied, this::propose);
         this.electedAt = node.clock().now();
     }
 
@@ -72,7 +77,19 @@ final class LeaderUpkeep implements Replica.Upkeep {
             keepShards();
             keepReplicas();
             learners.tick();
+            dates.tick();
+            waiters.tick();
         }
+    }
+
+    @Override
+    public boolean prepareForCommands() {
+        return dates.prepare();
+    }
+
+    @Override
+    public void onAbandoned(Local.Abandoned found) {
+        waiters.onFound(found);
     }
 
     /**
@@ -214,9 +231,11 @@ final class LeaderUpkeep implements Replica.Upkeep {
                 : own.poison.objectionToSkipping(request.index(), own.greeting());
         if (objection.isPresent()) {
             return Answers.refused(request, objection.get());
+        } else if (own.clocks.isNeeded() && !own.poison.isBlocked()) {
+            return Answers.notReady(request); // a timer may be the cause, which this server learns when it gets there
         }
         node.recorder().adminRequested(request, "skip " + request.index());
-        leader.appendConfiguration(now.with(now.decisions().skipping(request.index())));
+        leader.appendConfiguration(now.with(own.poison.skipping(request.index(), now)));
         return Answers.begun(request, node.log().configurationIndex());
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.role.replica;
 
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
+import io.balsa.machine.DateUse;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.StoreUsage;
@@ -45,6 +46,7 @@ public final class LocalReplica implements Replica {
     final MachineVersions versions;
     final Placement placement;
     final PeerMachines machines;
+    final VoterClocks clocks;
 
     /** The state machines in which a comparison can prove that a replica is wrong. */
     final Set<String> exactDigests;
@@ -55,15 +57,17 @@ public final class LocalReplica implements Replica {
     private final Suspension suspension;
 
     private final AlarmLog alarmLog;
+    private final EffectAlarms effectAlarms;
     private final Supplier<List<Alarm>> ofProcess;
 
     /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
     private long replacedAt;
 
     /** The state machine with what it supports. Create it before the applier starts, because that calls the machine. */
-    public record Code(StateMachine machine, MachineCode described, Placement.Factory placement) {
+    public record Code(StateMachine machine, MachineCode described, DateUse dateUse, Placement.Factory placement) {
         public static Code of(StateMachine machine, Placement.Factory placement) {
-            return new Code(machine, MachineCodes.of(machine), placement);
+
+            return new Code(machine, MachineCodes.of(machine), DateUse.of(machine), placement);
         }
     }
 
@@ -98,6 +102,8 @@ public final class LocalReplica implements Replica {
 
         this.exactDigests = MachineCodes.withExactDigest(code.machine());
         this.alarmLog = new AlarmLog(node);
+        this.clocks = new VoterClocks(node, code.dateUse());
+        this.effectAlarms = new EffectAlarms(node);
     }
 
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
@@ -162,7 +168,8 @@ public final class LocalReplica implements Replica {
     }
 
     @Override
-    public void onGreeting() {
+    public void onGreeting(Hello hello) {
+        clocks.onGreeting(hello);
         machines.compare();
     }
 
@@ -210,7 +217,10 @@ public final class LocalReplica implements Replica {
                 placement.declared(),
                 placement.savedRevision(),
                 Optional.of(machines.code().schemas()),
-                digestCheck.hasDivergedAsLearner() ? Optional.of(true) : Optional.empty());
+                digestCheck.hasDivergedAsLearner() ? Optional.of(true) : Optional.empty(),
+                Optional.of(node.committedConfiguration().decisions().skipCauses())
+                        .filter(causes -> !causes.isEmpty()),
+                clocks.own());
     }
 
     @Override
@@ -256,6 +266,8 @@ public final class LocalReplica implements Replica {
         node.peers().addresses().alarm().ifPresent(alarms::add);
         machines.alarm().ifPresent(alarms::add);
         alarms.addAll(placement.alarms());
+        clocks.alarm().ifPresent(alarms::add);
+        alarms.addAll(effectAlarms.of(node.measures().effects()));
         return alarms;
     }
 
@@ -336,6 +348,13 @@ public final class LocalReplica implements Replica {
         digestCheck.compare();
         versions.saveSchemas();
         machines.compare();
+        AppliedIndex.Effects effects = applied.effects();
+        long age = node.clock().millisSince(effects.appliedAt());
+        node.measures()
+                .effects(effects.reports().stream()
+                        .map(report -> report.after(age))
+                        .toList());
+        clocks.compare(effects.reports());
         List<Alarm> alarms = alarms();
         alarmLog.update(alarms);
         placement.tick(alarms);

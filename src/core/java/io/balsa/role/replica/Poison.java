@@ -1,7 +1,11 @@
 package io.balsa.role.replica;
 
 import io.balsa.machine.apply.Applier;
+import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.Alarm;
@@ -59,11 +63,10 @@ final class Poison {
         if (node.configuration().decisions().skipped().equals(skipped)) {
             return; // the common case, and this runs for every commit
         }
-        List<Long> committed =
-                node.log().configurationAt(commitIndex).decisions().skipped();
-        if (!committed.equals(skipped)) {
-            skipped = committed;
-            node.workers().applier().tell(new Applier.Skip(committed));
+        Decisions committed = node.log().configurationAt(commitIndex).decisions();
+        if (!committed.skipped().equals(skipped)) {
+            skipped = committed.skipped();
+            node.workers().applier().tell(new Applier.Skip(skipped, committed.skipCauses()));
         }
     }
 
@@ -73,9 +76,10 @@ final class Poison {
      */
     void follow(NodeId leader) {
         Optional.ofNullable(others.ofMembers().get(leader))
-                .map(Hello.Replica::skipped)
-                .filter(indexes -> !indexes.isEmpty())
-                .ifPresent(indexes -> node.workers().applier().tell(new Applier.Skip(indexes)));
+                .filter(other -> !other.skipped().isEmpty())
+                .map(other ->
+                        new Applier.Skip(other.skipped(), other.skipCauses().orElse(List.of())))
+                .ifPresent(node.workers().applier()::tell);
     }
 
     /**
@@ -102,6 +106,15 @@ final class Poison {
                         + " again; start a majority of the voters, and wait until they do");
     }
 
+    /** Returns the decisions that skip an entry. They name what fails there, if this server has seen that. */
+    Decisions skipping(long index, Configuration now) {
+        Decisions next = now.decisions().skipping(index);
+        return blocked.cause()
+                .filter(cause -> cause.index() == index && now.formatLevel() >= FormatLevel.SIXTH)
+                .map(next::with)
+                .orElse(next);
+    }
+
     private static Set<NodeId> having(Map<NodeId, Hello.Replica> members, Predicate<Hello.Replica> condition) {
         SortedMap<NodeId, Hello.Replica> matching = new TreeMap<>(members);
         matching.values().removeIf(condition.negate());
@@ -114,7 +127,22 @@ final class Poison {
                 : Optional.empty();
     }
 
+    /** The entry shows nothing of a timer, and a new version would begin only after that entry. */
+    private String nextStepForTimer() {
+        return "run " + node.command("log skip " + index())
+                + (node.configuration().formatLevel() >= FormatLevel.SIXTH
+                        ? ", which sets the timer aside until a new version has a fixed handler"
+                        : " and then skip the next entry that fails, which puts the timer off by a day")
+                + "; or restart the nodes with the handler fixed in the version that runs";
+    }
+
     private String nextStep() {
+        if (!isOvertaken()
+                && blocked.cause()
+                        .filter(cause -> cause.timer() != SkipCause.COMMAND)
+                        .isPresent()) {
+            return nextStepForTimer();
+        }
         return isOvertaken()
                 ? "other members got past it: restart this node with their code, or run "
                         + node.command("refill " + node.id())

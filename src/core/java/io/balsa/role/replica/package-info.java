@@ -22,6 +22,8 @@
  * members run other code       FormatLevels, MachineVersions           LeaderUpkeep#proceed
  * a learner is to vote         PeerMachines                            LearnerCheck, DigestRounds
  * the cluster has shards       Placement                               Placement#next
+ * the clocks give the date     VoterClocks                             DateStamps
+ * readers, waiters, timers     EffectAlarms                            AbandonedWaiters
  * the log was restored                                                 NextGeneration
  * </pre>
  *

@@ -38,7 +38,7 @@ public interface Replica {
     boolean mayAnswer(ClientRequest request);
 
     /** A peer has sent a greeting. */
-    void onGreeting();
+    void onGreeting(Hello hello);
 
     /** Returns why this server must not listen to the peer; empty if it may. */
     Optional<String> objectionTo(NodeId peer);
@@ -125,6 +125,12 @@ public interface Replica {
         /** Does the leader's periodic work for the replicas. Call it at every heartbeat. */
         void tick();
 
+        /** Appends what must be in the log before the next command. Returns false if commands must wait for that. */
+        boolean prepareForCommands();
+
+        /** Ends the waits of the stashed commands whose clients have gone. */
+        void onAbandoned(Local.Abandoned found);
+
         /** Whether the client should ask again, because the leader expects to serve it better in a moment. */
         boolean mustPostpone(ClientRequest.OpenSession request);
 
@@ -182,6 +188,9 @@ public interface Replica {
     interface Proposer {
         /** Appends an entry that no client waits for. Returns false when the leader accepts no entry now. */
         boolean propose(Payload payload);
+
+        /** Does the same even while the clients have filled {@code raft.max-pending}. */
+        boolean proposeUrgently(Payload payload);
 
         /** Whether the configuration is committed, no change of members is under way, and there is room for another. */
         boolean mayReconfigure();

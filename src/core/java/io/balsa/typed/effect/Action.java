@@ -8,6 +8,9 @@ public sealed interface Action {
     /** Starts a timer, or replaces the one of this key. */
     record StartTimer(String key, Object timer, long delay) implements Action {}
 
+    /** Does the same for a date, in milliseconds since 1970. */
+    record StartTimerAt(String key, Object timer, long date) implements Action {}
+
     /** Cancels a timer, if there is one. */
     record CancelTimer(String key) implements Action {}
 

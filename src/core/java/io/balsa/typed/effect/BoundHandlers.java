@@ -23,17 +23,23 @@ public interface BoundHandlers {
     /** Returns the pairs of the effects. */
     SortedPairs.Mutable pairs();
 
-    Handled onCommand(Origin origin, byte[] command);
+    Handled onCommand(Origin origin, long date, byte[] command);
 
-    List<Action> onTimer(Origin origin, byte[] timer);
+    List<Action> onTimer(Origin origin, long date, byte[] timer);
 
-    List<Action> onSessionEnded(Origin origin);
+    List<Action> onSessionEnded(Origin origin, long date);
 
     /** Returns whether the machine wants to learn of the end of a session that has sent this command. */
     boolean watchesSenderOf(byte[] command);
 
     /** Returns whether this version declares events. */
     boolean emits();
+
+    /** Returns whether a handler of this version takes the date. */
+    boolean readsDate();
+
+    /** Returns whether this version declares timers, events, or a handler for the end of a session. */
+    boolean declaresEffects();
 
     /** @throws IllegalStateException when this version does not declare the record */
     byte[] encodeTimer(Object timer);

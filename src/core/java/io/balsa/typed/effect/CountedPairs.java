@@ -43,7 +43,7 @@ final class CountedPairs implements SortedPairs.Mutable {
         long growth = bytesOf(key, value) - bytesOf(key, before);
         switch (key[0]) {
             case Keys.EVENT -> summary.eventBytes += growth;
-            case Keys.ANSWER, Keys.EXPIRY -> summary.answerBytes += growth;
+            case Keys.ANSWER, Keys.EXPIRY, Keys.HANDED_OVER -> summary.answerBytes += growth;
             default -> summary.otherBytes += growth;
         }
         touchedBytes += Math.abs(growth);

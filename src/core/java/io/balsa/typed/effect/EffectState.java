@@ -1,15 +1,25 @@
 package io.balsa.typed.effect;
 
+import static io.balsa.machine.SessionMachine.NEVER;
+
 import io.balsa.InternalApi;
 import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.DateStamp;
+import io.balsa.model.EffectReport;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
+import io.balsa.model.SkipCause;
 import io.balsa.store.SortedPairs;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.typed.effect.BoundHandlers.Handled;
 import io.balsa.typed.effect.EffectStep.Turn;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -39,12 +49,11 @@ public final class EffectState implements KeptEffects {
     private final Predicate<byte[]> watchesSenderOf;
     private final BiPredicate<Origin, byte[]> wouldGrow;
     private final SessionMarks marks = new SessionMarks();
+    private final WaiterLeases leases = new WaiterLeases();
+    private final HostFacts host = new HostFacts();
     private EffectSummary summary = new EffectSummary();
     private LongSupplier percentUsed = () -> 0;
     private UnaryOperator<BoundHandlers> observed = UnaryOperator.identity();
-    private long generation;
-    private boolean isGenerationOver;
-    private long skipped;
 
     /** Whether the next entry is skipped, and needs a step although nothing may be due. */
     private boolean isSkipDue;
@@ -80,7 +89,9 @@ public final class EffectState implements KeptEffects {
     /** Applies a command, of the machine or of Balsa's own, and returns its reply. */
     public byte[] apply(BoundHandlers handlers, Origin origin, byte[] command) {
         Optional<EffectRequest> own = EffectRequest.decode(command);
-        if (own.isPresent() && knows(own.get(), summary, handlers.emits())) {
+        boolean isTooNew = !host.hasSixthLevel
+                && own.filter(EffectRequest.OfSixthLevel.class::isInstance).isPresent();
+        if (own.isPresent() && !isTooNew && knows(own.get(), summary, handlers.emits())) {
             EffectStep step = begin(handlers, origin);
             Optional<byte[]> reply = step.own(own.get());
             if (reply.isPresent()) {
@@ -88,7 +99,7 @@ public final class EffectState implements KeptEffects {
                 return reply.get();
             }
         }
-        Handled handled = observed.apply(handlers).onCommand(origin, command);
+        Handled handled = observed.apply(handlers).onCommand(origin, summary.date.at(origin.time()), command);
         boolean watches = beginsWatch(handlers, origin, command, handled);
         if (handled.actions().isEmpty() && !watches) {
             return handled.reply();
@@ -104,7 +115,9 @@ public final class EffectState implements KeptEffects {
 
     /** A version that has never used an effect refuses these requests, as it does with an older release of Balsa. */
     private static boolean knows(EffectRequest request, EffectSummary summary, boolean emits) {
-        if (request instanceof EffectRequest.Release || request instanceof EffectRequest.EndWait) {
+        if (request instanceof EffectRequest.Release
+                || request instanceof EffectRequest.EndWait
+                || request instanceof EffectRequest.OfSixthLevel) {
             return !summary.isEmpty();
         }
         return emits || summary.emitted > 0 || summary.readers > 0;
@@ -123,8 +136,8 @@ public final class EffectState implements KeptEffects {
      * @return whether it adds to effects that are beyond their grace
      */
     public boolean tryCommand(BoundHandlers handlers, Origin origin, byte[] command) {
-        Handled handled = handlers.onCommand(origin, command);
-        EffectStep step = new EffectStep(handlers, summary.copy(), origin, generation);
+        Handled handled = handlers.onCommand(origin, summary.date.at(origin.time()), command);
+        EffectStep step = new EffectStep(handlers, summary.copy(), origin, host);
         step.pairs().keepAllChanges();
         try {
             step.afterCommand(command, handled);
@@ -150,8 +163,41 @@ public final class EffectState implements KeptEffects {
     public void expire(BoundHandlers handlers, Origin origin) {
         EffectStep step = begin(handlers, origin);
         isSkipDue = false;
-        step.expire(turnAt(handlers, origin));
+        Turn turn = turnAt(handlers, origin);
+        if (turn == Turn.SKIP) {
+            step.skip();
+        } else {
+            step.expire(turn);
+        }
         commit(step, handlers);
+    }
+
+    /**
+     * Corrects the date. Below format level 6 a replica of 1.1.0 may ignore the stamp, so this one does too, unless the
+     * running version has used dates, which no such replica can.
+     */
+    public void stamp(BoundHandlers handlers, Origin origin, DateStamp stamp) {
+        boolean hasUsedDates = handlers.readsDate() || summary.date.isKnown() || summary.nextDatedTimer != NEVER;
+        boolean isWanted = hasUsedDates || (host.hasSixthLevel && handlers.declaresEffects());
+        if (isWanted && (summary.date.isKnown() || !stamp.isAmbiguous())) {
+            summary.date = summary.date.stamped(origin.time(), stamp);
+            summary.date.save(handlers.pairs());
+        }
+    }
+
+    /** Returns the figures for an operator at a log time. */
+    public EffectReport report(BoundHandlers handlers, long now) {
+        SortedPairs pairs = handlers.pairs();
+        boolean needsDate = handlers.readsDate() || summary.nextDatedTimer != NEVER;
+        List<String> setAside = Timers.setAsideIn(pairs).stream()
+                .map(pair -> Timers.Fired.in(pair).name())
+                .toList();
+        return new EffectReport(
+                host.name,
+                summary.date.isKnown() ? OptionalLong.of(summary.date.at(now)) : OptionalLong.empty(),
+                new EffectReport.OfTimers(summary.firstTimer() - now, needsDate && !summary.date.isKnown(), setAside),
+                new EffectReport.OfStash(summary.stashed, summary.answerBytes, Stash.isFull(summary)),
+                new KeptEvents(pairs, summary).report(now));
     }
 
     public boolean isHolder(long session) {
@@ -167,10 +213,12 @@ public final class EffectState implements KeptEffects {
 
     /** Nothing can refuse a timer, so one that starts itself again would emit events without a limit. */
     private Turn turnAt(BoundHandlers handlers, Origin origin) {
-        if (origin.index() == skipped) {
-            return Turn.SKIP;
-        } else if (isGenerationOver) {
+        if (origin.index() == host.skipped) {
+            return host.skipCause.isPresent() ? Turn.SKIP : Turn.BLIND_SKIP;
+        } else if (host.isGenerationOver) {
             return Turn.AWAIT_GENERATION;
+        } else if (handlers.readsDate() && !summary.date.isKnown()) {
+            return Turn.AWAIT_DATE;
         }
         boolean pauses = hasManyEvents() && percentUsed.getAsLong() >= OVERDRAWN_PERCENT;
         if (pauses && !hasWarnedOfPause) {
@@ -183,19 +231,19 @@ public final class EffectState implements KeptEffects {
         return pauses ? Turn.AWAIT_ROOM : Turn.FIRE;
     }
 
-    /** Replaces the record of each timer, at an upgrade. */
-    public void migrateTimers(SortedPairs.Mutable pairs, UnaryOperator<byte[]> migration) {
+    /** Replaces the record of each timer at an upgrade, and gives those that were set aside to new handlers. */
+    public void migrateTimers(
+            SortedPairs.Mutable pairs, UnaryOperator<byte[]> migration, Predicate<byte[]> hasNewHandler) {
         EffectSummary next = summary.copy();
-        byte[] from = Keys.NO_VALUE;
-        do {
-            from = new Timers(new CountedPairs(pairs, next), next).migrate(from, migration);
-        } while (from.length > 0);
+        Timers timers = new Timers(new CountedPairs(pairs, next), next);
+        timers.migrate(migration);
+        timers.resume(hasNewHandler);
         next.save(pairs);
         summary = next;
     }
 
     private EffectStep begin(BoundHandlers handlers, Origin origin) {
-        return new EffectStep(observed.apply(handlers), summary.copy(), origin, generation);
+        return new EffectStep(observed.apply(handlers), summary.copy(), origin, host);
     }
 
     private void commit(EffectStep step, BoundHandlers handlers) {
@@ -213,7 +261,8 @@ public final class EffectState implements KeptEffects {
      */
     public static Optional<byte[]> answer(EffectRequest query, SortedPairs pairs, boolean emits) {
         if (query instanceof EffectRequest.ReadAnswer read) {
-            return Optional.of(Stash.answerTo(read.ticket(), pairs));
+            byte[] answer = Stash.answerTo(read.ticket(), pairs);
+            return Optional.of(read.marked() ? answer : CutShort.unmarked(answer));
         }
         EffectSummary stored = EffectSummary.in(pairs);
         if (!knows(query, stored, emits)) {
@@ -246,14 +295,42 @@ public final class EffectState implements KeptEffects {
 
     @Override
     public void inGeneration(long next, boolean isOver) {
-        generation = next;
-        isGenerationOver = isOver;
+        host.generation = next;
+        host.isGenerationOver = isOver;
     }
 
     @Override
-    public void skip(long index) {
-        skipped = index;
+    public void skip(long index, Optional<SkipCause> cause) {
+        host.skipped = index;
+        host.skipCause = cause;
         isSkipDue = summary.stashed > 0;
+    }
+
+    @Override
+    public void named(String name) {
+        host.name = name;
+    }
+
+    @Override
+    public void atFormatLevel(int level) {
+        host.hasSixthLevel = level >= FormatLevel.SIXTH;
+    }
+
+    @Override
+    public boolean isInUse() {
+        return summary.date.isKnown() || summary.bytes() > 0;
+    }
+
+    @Override
+    public void onWaitingQuery(byte[] query, Duration wait) {
+        if (summary.stashed > 0 && EffectRequest.decode(query).orElse(null) instanceof EffectRequest.ReadAnswer read) {
+            leases.renew(read.ticket().index(), wait, marks.stashed());
+        }
+    }
+
+    @Override
+    public List<byte[]> findAbandoned(long term) {
+        return host.hasSixthLevel ? leases.search(marks.stashed(), term) : List.of();
     }
 
     @Override

@@ -2,13 +2,14 @@ package io.balsa.typed.effect;
 
 import io.balsa.machine.DueHandlerException;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.SkipCause;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.typed.effect.Action.StashCommand;
 import io.balsa.typed.effect.BoundHandlers.Handled;
 import io.balsa.typed.effect.Stash.Waiter;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.ReaderReply;
-import io.balsa.typed.protocol.Ticket;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -36,7 +37,8 @@ final class EffectStep {
     private final BoundHandlers handlers;
     private final EffectSummary summary;
     private final Origin entry;
-    private final long generation;
+    private final HostFacts host;
+    private final long date;
     private final CountedPairs pairs;
     private final Timers timers;
     private final Stash stash;
@@ -50,8 +52,14 @@ final class EffectStep {
     /** What the host says about the timers that are due at an entry. */
     enum Turn {
         FIRE,
-        /** An operator has skipped the entry. A stashed command may be what fails, so the wait of all of them ends. */
+        /** An operator has skipped the entry, and the log says what has failed. */
         SKIP,
+
+        /** The log does not say that, as below format level 6. The wait of all stashed commands ends. */
+        BLIND_SKIP,
+
+        /** A handler may need the date, and the state machine knows none yet. */
+        AWAIT_DATE,
         /** The next generation has not begun, so an event could get a position of the lost history. */
         AWAIT_GENERATION,
         /** The quota is reached, and events are not being confirmed. */
@@ -59,14 +67,15 @@ final class EffectStep {
     }
 
     /** @param summary a copy, which this step changes */
-    EffectStep(BoundHandlers handlers, EffectSummary summary, Origin entry, long generation) {
+    EffectStep(BoundHandlers handlers, EffectSummary summary, Origin entry, HostFacts host) {
         this.handlers = handlers;
         this.summary = summary;
         this.entry = entry;
-        this.generation = generation;
+        this.host = host;
+        this.date = summary.date.at(entry.time());
         this.pairs = new CountedPairs(handlers.pairs(), summary);
         this.timers = new Timers(pairs, summary);
-        this.stash = new Stash(pairs, summary);
+        this.stash = new Stash(pairs, summary, host.hasSixthLevel);
         this.events = new Events(pairs, summary, entry);
     }
 
@@ -86,13 +95,8 @@ final class EffectStep {
     byte[] afterCommand(byte[] command, Handled handled) {
         byte[] reply = handled.reply();
         Optional<StashCommand> wait = carryOut(handled.actions());
-        if (wait.isPresent() && wait.get().longestWait() > 0 && !stash.isFull()) {
-            long until = entry.time() + Math.min(wait.get().longestWait(), Stash.LONGEST_WAIT);
-            Ticket ticket = new Ticket(entry.index(), entry.time());
-            Waiter waiter = new Waiter(
-                    ticket, entry.session(), until, Keys.bytesOf(wait.get().key()), command, reply);
-            stash.add(waiter);
-            reply = waiter.reply();
+        if (wait.isPresent() && wait.get().longestWait() > 0) {
+            reply = stash.offer(entry, command, wait.get(), reply);
         }
         runUnstashed();
         return reply;
@@ -102,17 +106,23 @@ final class EffectStep {
     Optional<byte[]> own(EffectRequest request) {
         if (request instanceof EffectRequest.Release release) {
             release.tickets().forEach(stash::release);
-            return Optional.of(Keys.NO_VALUE);
+        } else if (request instanceof EffectRequest.HandedOver handed) {
+            handed.tickets().forEach(stash::handedOver);
         } else if (request instanceof EffectRequest.EndWait end) {
             stash.endWait(end.ticket(), entry.time());
-            return Optional.of(Keys.NO_VALUE);
+        } else if (request instanceof EffectRequest.Abandon abandon) {
+            abandon.indexes().forEach(index -> stash.cutShort(index, CutShort.DISCONNECTED, entry.time()));
+        } else if (request instanceof EffectRequest.Stuck stuck) {
+            events.stuck(stuck);
+        } else {
+            return ofReader(request).map(ReaderReply::encode);
         }
-        return ofReader(request).map(ReaderReply::encode);
+        return Optional.of(Keys.NO_VALUE);
     }
 
     private Optional<ReaderReply> ofReader(EffectRequest request) {
         if (request instanceof EffectRequest.Register register) {
-            return Optional.of(events.register(register.reader(), register.after()));
+            return Optional.of(events.register(register.reader(), register.after(), host.hasSixthLevel));
         } else if (request instanceof EffectRequest.Confirm confirm) {
             return Optional.of(events.confirm(confirm.reader(), confirm.position()));
         } else if (request instanceof EffectRequest.RemoveReader remove) {
@@ -125,16 +135,35 @@ final class EffectStep {
     void sessionEnded(Turn turn) {
         boolean isWatched = pairs.exchange(Keys.of(Keys.SESSION, entry.session(), 0), null) != null;
         stash.sessionEnded(entry.session(), entry.time());
-        if (isWatched) {
+        if (isWatched && turn == Turn.SKIP) {
+            boolean hasFailed = isSkipped(new Timers.Fired(entry.session(), "", Keys.NO_VALUE));
+            timers.sessionEnded(entry.session(), hasFailed ? Timers.SET_ASIDE : entry.time());
+        } else if (isWatched) {
             timers.sessionEnded(entry.session(), entry.time());
             expire(turn);
         }
     }
 
+    /**
+     * Takes out what has failed at a skipped entry. No handler runs here, so the entry cannot fail again. All else
+     * stays due, and is done before the next entry, which exists because the decision to skip is in the log.
+     */
+    void skip() {
+        if (host.skipCause.orElseThrow().timer() == SkipCause.COMMAND) {
+            stash.clear(entry.time());
+        } else {
+            timers.setAside(this::isSkipped, entry.time());
+        }
+    }
+
+    private boolean isSkipped(Timers.Fired timer) {
+        return timer.hashIn(host.name) == host.skipCause.orElseThrow().timer();
+    }
+
     /** Does all that is due, in the order of the times. Afterwards nothing is due before the next millisecond. */
     void expire(Turn turn) {
         long now = entry.time();
-        if (turn == Turn.SKIP) {
+        if (turn == Turn.BLIND_SKIP) {
             stash.clear(now);
         }
         while (Math.min(nextTimer(), summary.nextExpiry) <= now) {
@@ -150,19 +179,19 @@ final class EffectStep {
     }
 
     private long nextTimer() {
-        return Math.max(summary.nextTimer, summary.timersWaitUntil);
+        return Math.max(summary.firstTimer(), summary.timersWaitUntil);
     }
 
     /**
-     * An operator can skip only an entry, at which many timers may be due, or none may be at fault. So the first skip
+     * A blind skip names only an entry, at which many timers may be due, or none may be at fault. So the first one
      * only lets them fire one at each entry. The second skip then puts off the one that fails. No timer is ever
      * dropped.
      */
     private void onTimerDue(Turn turn) {
-        boolean singly = summary.nextTimer <= summary.singlyUntil;
+        boolean singly = summary.firstTimer() <= summary.singlyUntil;
         if (turn == Turn.FIRE) {
             fire(timers.takeFirst());
-        } else if (turn == Turn.SKIP && singly) {
+        } else if (turn == Turn.BLIND_SKIP && singly) {
             String name = timers.postponeFirst(entry.time() + AFTER_SKIP).name();
             LOG.warn(
                     "{} puts {} off by a day, because an operator has skipped index {}: if it has failed, fix its"
@@ -170,7 +199,7 @@ final class EffectStep {
                     handlers.machine(),
                     name,
                     entry.index());
-        } else if (turn == Turn.SKIP) {
+        } else if (turn == Turn.BLIND_SKIP) {
             summary.singlyUntil = entry.time();
         }
         if (turn != Turn.FIRE || singly || ++fired >= TIMERS_AT_ONCE || pairs.touchedBytes() >= BYTES_AT_ONCE) {
@@ -180,17 +209,21 @@ final class EffectStep {
 
     private void fire(Timers.Fired due) {
         Origin origin = new Origin(entry.index(), entry.time(), due.session());
+        boolean hasReturned = false;
         try {
-            List<Action> actions =
-                    due.session() == 0 ? handlers.onTimer(origin, due.timer()) : handlers.onSessionEnded(origin);
+            List<Action> actions = due.session() == 0
+                    ? handlers.onTimer(origin, date, due.timer())
+                    : handlers.onSessionEnded(origin, date);
             if (carryOut(actions).isPresent()) {
                 throw new IllegalStateException("only the handler of a command can stash");
             }
+            hasReturned = true;
             runUnstashed();
         } catch (OutOfMemoryError notOfTheHandler) {
             throw notOfTheHandler;
         } catch (RuntimeException | Error failure) {
-            throw new DueHandlerException(handlers.machine(), due.name(), failure);
+            long timer = hasReturned ? SkipCause.COMMAND : due.hashIn(host.name);
+            throw new DueHandlerException(handlers.machine(), due.name(), timer, failure);
         }
     }
 
@@ -200,10 +233,12 @@ final class EffectStep {
         for (Action action : actions) {
             if (action instanceof Action.StartTimer start) {
                 timers.start(start.key(), handlers.encodeTimer(start.timer()), entry.time() + start.delay());
+            } else if (action instanceof Action.StartTimerAt start) {
+                timers.startAt(start.key(), handlers.encodeTimer(start.timer()), start.date(), entry.time());
             } else if (action instanceof Action.CancelTimer cancel) {
                 timers.cancel(cancel.key());
             } else if (action instanceof Action.Emit emit) {
-                events.emit(handlers.encodeEvent(emit.event()), handlers.version(), generation);
+                events.emit(handlers.encodeEvent(emit.event()), handlers.version(), host.generation);
             } else if (action instanceof Action.Unstash unstash) {
                 unstashed.add(Keys.bytesOf(unstash.key()));
             } else if (action instanceof StashCommand stashing) {
@@ -235,7 +270,10 @@ final class EffectStep {
         int keysBefore = unstashed.size();
         Optional<StashCommand> wait = carryOut(handled.actions()).filter(again -> again.longestWait() > 0);
         if (wait.isEmpty()) {
-            stash.answer(waiter, handled.isRefused() ? waiter.otherwise() : handled.reply(), entry.time());
+            stash.answer(
+                    waiter,
+                    handled.isRefused() ? CutShort.unmarked(waiter.otherwise()) : handled.reply(),
+                    entry.time());
             return true;
         }
         boolean hasUnstashedBefore = unstashed.size() > keysBefore && !stashedAgain.add(index);
@@ -254,7 +292,7 @@ final class EffectStep {
             watch(waiter.session());
         }
         try {
-            return handlers.onCommand(new Origin(index, entry.time(), waiter.session()), waiter.command());
+            return handlers.onCommand(new Origin(index, entry.time(), waiter.session()), date, waiter.command());
         } catch (RuntimeException failure) {
             throw new IllegalStateException(
                     "the stashed command of index " + index + " has thrown " + failure, failure);

@@ -2,6 +2,7 @@ package io.balsa.typed.effect;
 
 import static io.balsa.machine.SessionMachine.NEVER;
 
+import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -49,12 +50,24 @@ final class EffectSummary {
     /** -1 until the first reader is added. */
     long readers = -1;
 
+    /** The date of the first timer that has one. It is stored with the next two, and only if one of them is in use. */
+    long nextDatedTimer = NEVER;
+
+    /** The parts of {@link #answerBytes} whose commands have found the stash full, and that were handed over. */
+    long overflowBytes;
+
+    long handedOverBytes;
+
+    /** It is a pair of its own, because it seldom changes. */
+    LogDate date = LogDate.UNKNOWN;
+
     static EffectSummary in(SortedPairs pairs) {
         byte[] stored = pairs.find(KEY);
         EffectSummary summary = new EffectSummary();
         if (stored != null) {
             summary.read(ByteBuffer.wrap(stored));
         }
+        summary.date = LogDate.in(pairs);
         return summary;
     }
 
@@ -67,6 +80,7 @@ final class EffectSummary {
     EffectSummary copy() {
         EffectSummary copy = new EffectSummary();
         copy.read(ByteBuffer.wrap(encode()));
+        copy.date = date;
         return copy;
     }
 
@@ -82,12 +96,17 @@ final class EffectSummary {
         return eventBytes + answerBytes + otherBytes;
     }
 
+    /** Returns when the first timer of either kind is due. */
+    long firstTimer() {
+        return Math.min(nextTimer, date.timeOf(nextDatedTimer));
+    }
+
     long nextDue() {
-        return Math.min(Math.max(nextTimer, timersWaitUntil), Math.min(nextExpiry, nextDeletion));
+        return Math.min(Math.max(firstTimer(), timersWaitUntil), Math.min(nextExpiry, nextDeletion));
     }
 
     private byte[] encode() {
-        return Keys.bytesOf(
+        byte[] always = Keys.bytesOf(
                 eventBytes,
                 answerBytes,
                 otherBytes,
@@ -103,6 +122,9 @@ final class EffectSummary {
                 deletedUpTo,
                 nextDeletion,
                 readers);
+        return nextDatedTimer == NEVER && overflowBytes == 0 && handedOverBytes == 0
+                ? always
+                : KeyRange.join(always, Keys.bytesOf(nextDatedTimer, overflowBytes, handedOverBytes));
     }
 
     private void read(ByteBuffer in) {
@@ -121,5 +143,10 @@ final class EffectSummary {
         deletedUpTo = in.getLong();
         nextDeletion = in.getLong();
         readers = in.getLong();
+        if (in.hasRemaining()) {
+            nextDatedTimer = in.getLong();
+            overflowBytes = in.getLong();
+            handedOverBytes = in.getLong();
+        }
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.InternalApi;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,12 +25,16 @@ public final class EffectText {
 
     private static void add(byte[] key, byte[] value, Map<String, String> texts) {
         if (key[0] == Keys.EVENT) {
-            texts.put("event " + Keys.firstNumber(key), from(KeptEvents.RECORD_AT, value));
+            texts.put("event " + Keys.firstNumber(key), from(KeptEvents.recordIn(value), value));
         } else if (key[0] == Keys.ANSWER) {
             texts.put("answer to index " + Keys.firstNumber(key), from(Stash.REPLY_AT, value));
-        } else if (key[0] == Keys.TIMER && key[Timers.KIND_AT] == Timers.OF_KEY) {
+        } else if ((key[0] == Keys.TIMER || key[0] == Keys.DATED_TIMER) && key[Timers.KIND_AT] == Timers.OF_KEY) {
             String name = Keys.textIn(Arrays.copyOfRange(key, Timers.KIND_AT + 1, key.length));
-            texts.put("timer \"" + name + "\"", from(0, value) + " at log time " + Keys.firstNumber(key));
+            long due = Keys.firstNumber(key);
+            String when = key[0] == Keys.TIMER
+                    ? "log time " + due
+                    : Instant.ofEpochMilli(due).toString();
+            texts.put("timer \"" + name + "\"", from(0, value) + " at " + when);
         }
     }
 

@@ -6,6 +6,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import io.balsa.store.StoreView.Entry;
+import io.balsa.typed.effect.KeptEvents.Cursor;
 import io.balsa.typed.effect.KeptEvents.Place;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.ReaderReply;
@@ -48,42 +49,63 @@ final class Events {
             summary.releasedUpTo = summary.newest;
             summary.released = summary.emitted;
         } else {
-            byte[] head = Keys.bytesOf(summary.emitted, entry.index(), entry.time(), version);
+            byte[] head = summary.date.isKnown()
+                    ? Keys.bytesOf(
+                            summary.emitted,
+                            entry.index(),
+                            entry.time(),
+                            version | KeptEvents.WITH_DATE,
+                            summary.date.at(entry.time()))
+                    : Keys.bytesOf(summary.emitted, entry.index(), entry.time(), version);
             pairs.exchange(Keys.of(Keys.EVENT, summary.newest), KeyRange.join(head, event));
         }
     }
 
-    ReaderReply register(String reader, long after) {
-        Optional<Place> confirmed = kept.placeOf(reader);
-        if (confirmed.isEmpty() && summary.readers >= ReaderReply.MOST_READERS) {
+    /** @param marksNew whether the format level knows {@link Cursor#isNew} */
+    ReaderReply register(String reader, long after, boolean marksNew) {
+        Optional<Cursor> known = kept.cursorOf(reader);
+        if (known.isEmpty() && summary.readers >= ReaderReply.MOST_READERS) {
             return ReaderReply.of(Status.TOO_MANY_READERS, 0);
         }
-        long position = after == EffectRequest.CONFIRMED
-                ? confirmed.map(Place::position).orElse(summary.releasedUpTo)
-                : after;
-        ReaderReply reply = move(reader, position);
-        if (confirmed.isEmpty() && reply.status() == Status.DONE) {
+        Cursor cursor = known.orElse(new Cursor(new Place(summary.releasedUpTo, summary.released), marksNew, 0, ""));
+        ReaderReply reply = move(reader, cursor, KeptEvents.after(after, cursor));
+        if (known.isEmpty() && reply.status() == Status.DONE) {
             summary.readers = Math.max(0, summary.readers) + 1;
         }
         return reply;
     }
 
     ReaderReply confirm(String reader, long position) {
-        Optional<Place> confirmed = kept.placeOf(reader);
-        if (confirmed.isEmpty()) {
+        Optional<Cursor> cursor = kept.cursorOf(reader);
+        if (cursor.isEmpty()) {
             return ReaderReply.of(Status.NO_READER, 0);
         }
-        return position <= confirmed.get().position()
-                ? ReaderReply.of(Status.DONE, confirmed.get().position())
-                : move(reader, position);
+        long confirmed = cursor.get().confirmed().position();
+        return position <= confirmed ? ReaderReply.of(Status.DONE, confirmed) : move(reader, cursor.get(), position);
     }
 
-    private ReaderReply move(String reader, long position) {
+    /** Keeps the problem until the reader confirms that event. A report that comes after that does not count. */
+    void stuck(EffectRequest.Stuck report) {
+        kept.cursorOf(report.reader()).ifPresent(cursor -> {
+            long confirmed = cursor.confirmed().position();
+            long position = report.position() > 0
+                    ? report.position()
+                    : Keys.first(Keys.from(pairs, Keys.EVENT, confirmed + 1))
+                            .map(next -> Keys.firstNumber(next.key()))
+                            .orElse(0L);
+            if (confirmed < position && position <= summary.newest) {
+                Cursor stuck = new Cursor(cursor.confirmed(), cursor.isNew(), position, report.problem());
+                pairs.exchange(KeptEvents.keyOf(report.reader()), stuck.encode());
+            }
+        });
+    }
+
+    private ReaderReply move(String reader, Cursor cursor, long position) {
         Optional<Place> place = kept.placeAt(position);
         if (place.isEmpty()) {
             return kept.missing(position);
         }
-        pairs.exchange(KeptEvents.keyOf(reader), place.get().encode());
+        pairs.exchange(KeptEvents.keyOf(reader), cursor.movedTo(place.get()).encode());
         release();
         return ReaderReply.of(Status.DONE, position);
     }
@@ -100,7 +122,7 @@ final class Events {
     /** Releases the events that the slowest reader has confirmed. */
     private void release() {
         Place slowest = kept.readers().stream()
-                .map(reader -> Place.decode(reader.value()))
+                .map(reader -> Cursor.decode(reader.value()).confirmed())
                 .min(Comparator.comparingLong(Place::position))
                 .orElse(new Place(summary.newest, summary.emitted));
         if (slowest.position() > summary.releasedUpTo) {

@@ -2,9 +2,13 @@ package io.balsa.typed.effect;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
+import io.balsa.model.EffectReport;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import io.balsa.store.StoreView.Entry;
+import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.EffectRequest.ReadEvents;
 import io.balsa.typed.protocol.ReaderList;
@@ -20,8 +24,12 @@ import java.util.Optional;
 
 /** Reads the events and their readers. {@link Events} changes them. Any thread may use it on pairs that stay. */
 final class KeptEvents {
-    /** An event's value begins with its number, its index, its time and the version; its record follows. */
-    static final int RECORD_AT = 4 * Long.BYTES;
+
+    /** An event's value begins with its number, its index, its time and the version. Its date may follow. */
+    private static final int HEAD = 4 * Long.BYTES;
+
+    /** The bit beside the version that says that there is a date. */
+    static final long WITH_DATE = 1L << Integer.SIZE;
 
     private static final int PAGE_EVENTS = 1000;
 
@@ -36,13 +44,31 @@ final class KeptEvents {
      *
      * @param count how many events there have been up to it. It is the position too, until a restore
      */
-    record Place(long position, long count) {
-        byte[] encode() {
-            return Keys.bytesOf(position, count);
+    record Place(long position, long count) {}
+
+    /**
+     * What is stored of a reader. Below format level 6 that is only its place.
+     *
+     * @param isNew whether it has begun with the oldest event that was kept, and has confirmed none since
+     * @param stuckAt the position of the event that it does not get past; 0 for none
+     */
+    record Cursor(Place confirmed, boolean isNew, long stuckAt, String problem) {
+        Cursor movedTo(Place next) {
+            boolean isPast = next.position() >= stuckAt;
+            return new Cursor(next, isNew && next.equals(confirmed), isPast ? 0 : stuckAt, isPast ? "" : problem);
         }
 
-        static Place decode(byte[] bytes) {
-            return new Place(ByteBuffer.wrap(bytes).getLong(), Keys.lastNumber(bytes));
+        byte[] encode() {
+            ByteWriter out = new ByteWriter().number(confirmed.position()).number(confirmed.count());
+            return (isNew || stuckAt > 0 ? out.flag(isNew).number(stuckAt).text(problem) : out).end();
+        }
+
+        static Cursor decode(byte[] bytes) {
+            ByteReader<IllegalStateException> in = new ByteReader<>(bytes, IllegalStateException::new);
+            Place confirmed = new Place(in.number(), in.number());
+            return bytes.length == 2 * Long.BYTES
+                    ? new Cursor(confirmed, false, 0, "")
+                    : new Cursor(confirmed, in.flag(), in.number(), in.text());
         }
     }
 
@@ -55,9 +81,18 @@ final class KeptEvents {
         return Keys.of(Keys.READER, reader.getBytes(US_ASCII));
     }
 
-    /** Returns what a reader has confirmed; empty if there is no such reader. */
-    Optional<Place> placeOf(String reader) {
-        return Optional.ofNullable(pairs.find(keyOf(reader))).map(Place::decode);
+    Optional<Cursor> cursorOf(String reader) {
+        return Optional.ofNullable(pairs.find(keyOf(reader))).map(Cursor::decode);
+    }
+
+    /** Returns where the record begins in the value of an event. */
+    static int recordIn(byte[] event) {
+        return dateIn(event) == ReaderReply.NO_DATE ? HEAD : HEAD + Long.BYTES;
+    }
+
+    private static long dateIn(byte[] event) {
+        ByteBuffer in = ByteBuffer.wrap(event);
+        return (in.getLong(HEAD - Long.BYTES) & WITH_DATE) == 0 ? ReaderReply.NO_DATE : in.getLong(HEAD);
     }
 
     /**
@@ -86,23 +121,30 @@ final class KeptEvents {
 
     /** Returns false while the reader is known, and has all events. */
     boolean isReady(ReadEvents query) {
-        return placeOf(query.reader())
-                .filter(confirmed -> after(query, confirmed) == summary.newest)
+        return cursorOf(query.reader())
+                .filter(reader -> after(query.after(), reader) == summary.newest)
                 .isEmpty();
     }
 
-    private static long after(ReadEvents query, Place confirmed) {
-        return query.after() == EffectRequest.CONFIRMED ? confirmed.position() : query.after();
+    /**
+     * Returns the position after which a reader goes on. For a new one, 0 stands for the place at which it was added.
+     */
+    static long after(long wanted, Cursor reader) {
+        return wanted == EffectRequest.CONFIRMED || (wanted == 0 && reader.isNew())
+                ? reader.confirmed().position()
+                : wanted;
     }
 
     ReaderReply read(ReadEvents query) {
-        Optional<Place> confirmed = placeOf(query.reader());
-        if (confirmed.isEmpty()) {
-            return ReaderReply.of(Status.NO_READER, 0);
-        }
-        long after = after(query, confirmed.get());
+        return cursorOf(query.reader())
+                .map(reader -> read(after(query.after(), reader), query.skip()))
+                .orElse(ReaderReply.of(Status.NO_READER, 0))
+                .withSource(query.dated() ? summary.date.source() : Bookmark.NO_SOURCE);
+    }
+
+    private ReaderReply read(long after, int skip) {
         return placeAt(after).isPresent()
-                ? new ReaderReply(Status.DONE, after, page(after, query.skip()))
+                ? new ReaderReply(Status.DONE, after, page(after, skip), Bookmark.NO_SOURCE)
                 : missing(after);
     }
 
@@ -123,7 +165,7 @@ final class KeptEvents {
 
     private static Part part(Entry event, int skip) {
         byte[] value = event.value();
-        int from = RECORD_AT + Math.min(skip, value.length - RECORD_AT);
+        int from = recordIn(value) + Math.min(skip, value.length - recordIn(value));
         int to = from + Math.min(PAGE_BYTES, value.length - from);
         ByteBuffer head = ByteBuffer.wrap(value).position(Long.BYTES);
         return new Part(
@@ -132,7 +174,8 @@ final class KeptEvents {
                 head.getLong(),
                 (int) head.getLong(),
                 value.length - to,
-                Arrays.copyOfRange(value, from, to));
+                Arrays.copyOfRange(value, from, to),
+                dateIn(value));
     }
 
     ReaderList list() {
@@ -141,16 +184,40 @@ final class KeptEvents {
     }
 
     private ReaderList.Row row(Entry reader) {
-        Place confirmed = Place.decode(reader.value());
+        Place confirmed = Cursor.decode(reader.value()).confirmed();
         long behind = summary.emitted - confirmed.count();
-        long lag = behind == 0 ? 0 : timeFrom(summary.newest) - timeFrom(confirmed.position() + 1);
-        String name = new String(reader.key(), 1, reader.key().length - 1, US_ASCII);
-        return new ReaderList.Row(name, confirmed.position(), behind, lag);
+        long lag = behind == 0 ? 0 : timeIn(eventFrom(summary.newest)) - timeIn(eventFrom(confirmed.position() + 1));
+        return new ReaderList.Row(nameOf(reader), confirmed.position(), behind, lag);
     }
 
-    /** Returns the time of the first event from a position on. There must be one. */
-    private long timeFrom(long position) {
-        return ByteBuffer.wrap(Keys.from(pairs, Keys.EVENT, position).next().value())
-                .getLong(2 * Long.BYTES);
+    private static String nameOf(Entry reader) {
+        return new String(reader.key(), 1, reader.key().length - 1, US_ASCII);
+    }
+
+    EffectReport.OfEvents report(long now) {
+        return new EffectReport.OfEvents(
+                summary.eventBytes,
+                readers().stream().map(reader -> report(reader, now)).toList());
+    }
+
+    private EffectReport.OfReader report(Entry reader, long now) {
+        Cursor cursor = Cursor.decode(reader.value());
+        long behind = summary.emitted - cursor.confirmed().count();
+        long age = behind == 0 ? 0 : ageOf(eventFrom(cursor.confirmed().position() + 1), now);
+        return new EffectReport.OfReader(nameOf(reader), behind, age, cursor.stuckAt(), cursor.problem());
+    }
+
+    /** The date is the better measure, because log time loses outages. */
+    private long ageOf(byte[] event, long now) {
+        return dateIn(event) == ReaderReply.NO_DATE ? now - timeIn(event) : summary.date.at(now) - dateIn(event);
+    }
+
+    /** Returns the value of the first event from a position on. There must be one. */
+    private byte[] eventFrom(long position) {
+        return Keys.from(pairs, Keys.EVENT, position).next().value();
+    }
+
+    private static long timeIn(byte[] event) {
+        return ByteBuffer.wrap(event).getLong(2 * Long.BYTES);
     }
 }

@@ -6,6 +6,10 @@ import io.balsa.store.StoreView.Entry;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Makes the keys that the package's description lists. Numbers that are not negative sort as their bytes do. */
 final class Keys {
@@ -19,6 +23,9 @@ final class Keys {
     static final byte SESSION = 's';
     static final byte EVENT = 'e';
     static final byte READER = 'r';
+    static final byte DATE = 'y';
+    static final byte DATED_TIMER = 'd';
+    static final byte HANDED_OVER = 'o';
 
     /** The value of a pair whose key says everything. */
     static final byte[] NO_VALUE = new byte[0];
@@ -66,5 +73,9 @@ final class Keys {
 
     static Optional<Entry> first(Iterator<Entry> entries) {
         return entries.hasNext() ? Optional.of(entries.next()) : Optional.empty();
+    }
+
+    static Stream<Entry> stream(Iterator<Entry> entries) {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false);
     }
 }

@@ -25,6 +25,7 @@ final class SessionMarks {
     private final Set<Long> holders = Collections.unmodifiableSet(counts.keySet());
 
     void load(SortedPairs pairs) {
+
         watched.clear();
         stashed.clear();
         counts.clear();
@@ -42,6 +43,7 @@ final class SessionMarks {
         long index = Keys.lastNumber(key);
         Set<Long> marks = index == 0 ? watched : stashed;
         long mark = index == 0 ? session : index;
+
         if ((present ? marks.add(mark) : marks.remove(mark)) && session != 0) {
             counts.merge(session, present ? 1 : -1, (one, other) -> one + other == 0 ? null : one + other);
         }
@@ -57,6 +59,10 @@ final class SessionMarks {
 
     boolean isWatched(long session) {
         return watched.contains(session);
+    }
+
+    Set<Long> stashed() {
+        return Collections.unmodifiableSet(stashed);
     }
 
     boolean isStashed(long index) {

@@ -2,10 +2,14 @@ package io.balsa.typed.effect;
 
 import static io.balsa.machine.SessionMachine.NEVER;
 
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.machine.Sized;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
+import io.balsa.typed.effect.Action.StashCommand;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.Ticket;
 import java.nio.ByteBuffer;
@@ -25,6 +29,9 @@ final class Stash {
     /** No command is stashed while the answers that no client has released take so much. */
     static final long MOST_ANSWER_BYTES = 16 << 20;
 
+    /** The room for the answers to commands that have found the stash full. Further ones lack their mark. */
+    private static final long MOST_OVERFLOW_BYTES = 4 << 20;
+
     /**
      * How long an answer is kept, unless its client releases it. Answers expire together, at multiples of ten seconds.
      */
@@ -37,6 +44,7 @@ final class Stash {
 
     private final SortedPairs.Mutable pairs;
     private final EffectSummary summary;
+    private final boolean marksAnswers;
 
     /**
      * A stashed command.
@@ -72,39 +80,87 @@ final class Stash {
         }
     }
 
-    Stash(SortedPairs.Mutable pairs, EffectSummary summary) {
+    /** @param marksAnswers whether the format level knows {@link CutShort} */
+    Stash(SortedPairs.Mutable pairs, EffectSummary summary, boolean marksAnswers) {
+        this.marksAnswers = marksAnswers;
         this.pairs = pairs;
         this.summary = summary;
     }
 
     /** Answers a client's query. Any thread may call this, with pairs that do not change. */
     static byte[] answerTo(Ticket ticket, SortedPairs pairs) {
-        byte[] answer = pairs.find(Keys.of(Keys.ANSWER, ticket.index()));
-        if (answer != null && ByteBuffer.wrap(answer).getLong() == ticket.time()) {
-            return Arrays.copyOfRange(answer, REPLY_AT, answer.length);
-        }
-        return find(pairs, ticket.index())
-                .filter(waiter -> waiter.ticket().equals(ticket))
-                .map(Waiter::reply)
+        return storedAnswer(ticket, pairs)
+                .map(answer -> Arrays.copyOfRange(answer, REPLY_AT, answer.length))
+                .or(() -> find(pairs, ticket.index())
+                        .filter(waiter -> waiter.ticket().equals(ticket))
+                        .map(Waiter::reply))
                 .orElseGet(StashReply::forgotten);
+    }
+
+    private static Optional<byte[]> storedAnswer(Ticket ticket, SortedPairs pairs) {
+        return Optional.ofNullable(pairs.find(Keys.of(Keys.ANSWER, ticket.index())))
+                .filter(answer -> ByteBuffer.wrap(answer).getLong() == ticket.time());
     }
 
     private static Optional<Waiter> find(SortedPairs pairs, long index) {
         return Optional.ofNullable(pairs.find(Keys.of(Keys.COMMAND, index))).map(bytes -> Waiter.decode(index, bytes));
     }
 
-    boolean isFull() {
-        return summary.stashed >= MOST_COMMANDS || summary.answerBytes >= MOST_ANSWER_BYTES;
+    static boolean isFull(EffectSummary summary) {
+        return summary.stashed >= MOST_COMMANDS
+                || summary.answerBytes - summary.overflowBytes - summary.handedOverBytes >= MOST_ANSWER_BYTES;
     }
 
-    void add(Waiter waiter) {
+    /** Lets the command of an entry wait if there is room, and returns the reply for its client. */
+    byte[] offer(Origin entry, byte[] command, StashCommand wait, byte[] otherwise) {
+        Ticket ticket = new Ticket(entry.index(), entry.time());
+        dropHandedOver();
+        if (isFull(summary)) {
+            return overflow(ticket, marked(CutShort.STASH_FULL, otherwise));
+        }
+        Waiter waiter = new Waiter(
+                ticket,
+                entry.session(),
+                entry.time() + Math.min(wait.longestWait(), LONGEST_WAIT),
+                Keys.bytesOf(wait.key()),
+                command,
+                wait.longestWait() > LONGEST_WAIT ? marked(CutShort.LONGEST_WAIT, otherwise) : otherwise);
+        add(waiter);
+        return waiter.reply();
+    }
+
+    /** A client of 1.1.0 cannot read a mark. So the reply is kept as an answer, which it fetches without the mark. */
+    private byte[] overflow(Ticket ticket, byte[] reply) {
+        if (!marksAnswers || summary.overflowBytes >= MOST_OVERFLOW_BYTES) {
+            return CutShort.unmarked(reply);
+        }
+        keepAnswer(ticket, reply, ticket.time());
+        return new StashReply(ticket, 0).encode();
+    }
+
+    private byte[] marked(CutShort reason, byte[] reply) {
+        return marksAnswers ? reason.mark(reply) : reply;
+    }
+
+    /** Makes room by dropping the oldest answers that their clients have got. */
+    private void dropHandedOver() {
+        while (summary.handedOverBytes > 0 && summary.answerBytes - summary.overflowBytes >= MOST_ANSWER_BYTES) {
+            removeAnswer(Keys.firstNumber(
+                    Keys.from(pairs, Keys.HANDED_OVER, 0).next().key()));
+        }
+    }
+
+    private void add(Waiter waiter) {
         write(waiter, waiter.encode(), Keys.NO_VALUE);
         summary.stashed++;
         expireAt(waiter.until(), waiter.ticket().index());
     }
 
     /** Gives a command another key or another reply for the end of its wait. It keeps its age and its time. */
-    void replace(Waiter waiter, byte[] key, byte[] otherwise) {
+    void replace(Waiter waiter, byte[] key, byte[] reply) {
+        byte[] otherwise = CutShort.in(waiter.otherwise())
+                .map(reason -> reason.mark(reply))
+                .orElse(reply);
         if (!Arrays.equals(key, waiter.key()) || !Arrays.equals(otherwise, waiter.otherwise())) {
             remove(waiter);
             add(new Waiter(waiter.ticket(), waiter.session(), waiter.until(), key, waiter.command(), otherwise));
@@ -134,33 +190,49 @@ final class Stash {
 
     void answer(Waiter waiter, byte[] reply, long now) {
         remove(waiter);
+        keepAnswer(waiter.ticket(), reply, now);
+    }
+
+    private void keepAnswer(Ticket ticket, byte[] reply, long now) {
         long until = (now + ANSWER_KEPT) / EXPIRY_STEP * EXPIRY_STEP + EXPIRY_STEP;
-        Ticket ticket = waiter.ticket();
-        pairs.exchange(Keys.of(Keys.ANSWER, ticket.index()), KeyRange.join(Keys.bytesOf(ticket.time(), until), reply));
+        byte[] answer = KeyRange.join(Keys.bytesOf(ticket.time(), until), reply);
+        long before = summary.answerBytes;
+        pairs.exchange(Keys.of(Keys.ANSWER, ticket.index()), answer);
         expireAt(until, ticket.index());
+        summary.overflowBytes += isOverflow(answer) ? summary.answerBytes - before : 0;
+    }
+
+    private static boolean isOverflow(byte[] answer) {
+        return CutShort.in(Arrays.copyOfRange(answer, REPLY_AT, REPLY_AT + Long.BYTES))
+                .equals(Optional.of(CutShort.STASH_FULL));
     }
 
     /** Ends the wait of all commands of a session, without their handlers. */
     void sessionEnded(long session, long now) {
-        endWaits(Keys.of(Keys.SESSION, session), now);
+        endWaits(Keys.of(Keys.SESSION, session), CutShort.SESSION_ENDED, now);
     }
 
     /** Ends the wait of all commands, without their handlers. */
     void clear(long now) {
-        endWaits(Keys.of(Keys.SESSION), now);
+        endWaits(Keys.of(Keys.SESSION), CutShort.SKIP, now);
     }
 
-    private void endWaits(byte[] marks, long now) {
+    private void endWaits(byte[] marks, CutShort reason, long now) {
         List<Long> indexes = new ArrayList<>();
         pairs.iterate(KeyRange.withPrefix(marks)).forEachRemaining(mark -> indexes.add(Keys.lastNumber(mark.key())));
-        indexes.forEach(index -> find(pairs, index).ifPresent(waiter -> answer(waiter, waiter.otherwise(), now)));
+        indexes.forEach(index -> cutShort(index, reason, now));
+    }
+
+    /** Ends the wait of the command of an index, if it still waits. */
+    void cutShort(long index, CutShort reason, long now) {
+        find(pairs, index).ifPresent(waiter -> answer(waiter, marked(reason, waiter.otherwise()), now));
     }
 
     /** Ends the wait of a command, without its handler. An answer that it has got already stays. */
     void endWait(Ticket ticket, long now) {
         find(pairs, ticket.index())
                 .filter(waiter -> waiter.ticket().equals(ticket))
-                .ifPresent(waiter -> answer(waiter, waiter.otherwise(), now));
+                .ifPresent(waiter -> cutShort(ticket.index(), CutShort.DISCONNECTED, now));
     }
 
     /** Drops a command or its answer. */
@@ -168,10 +240,19 @@ final class Stash {
         find(pairs, ticket.index())
                 .filter(waiter -> waiter.ticket().equals(ticket))
                 .ifPresent(this::remove);
-        byte[] answer = pairs.find(Keys.of(Keys.ANSWER, ticket.index()));
-        if (answer != null && ByteBuffer.wrap(answer).getLong() == ticket.time()) {
-            removeAnswer(ticket.index(), ByteBuffer.wrap(answer).getLong(Long.BYTES));
-        }
+        storedAnswer(ticket, pairs).ifPresent(answer -> removeAnswer(ticket.index()));
+    }
+
+    /** Lets an answer be dropped as soon as its room is needed. */
+    void handedOver(Ticket ticket) {
+        storedAnswer(ticket, pairs).ifPresent(answer -> {
+            if (isOverflow(answer) && summary.overflowBytes > MOST_OVERFLOW_BYTES / 2) {
+                removeAnswer(ticket.index());
+            } else if (!isOverflow(answer)
+                    && pairs.exchange(Keys.of(Keys.HANDED_OVER, ticket.index()), Keys.NO_VALUE) == null) {
+                summary.handedOverBytes += Sized.ofArray(answer.length);
+            }
+        });
     }
 
     /** Ends the wait, or drops the answer, that expires first. There must be one. */
@@ -179,12 +260,17 @@ final class Stash {
         long due = summary.nextExpiry;
         long index = Keys.lastNumber(Keys.from(pairs, Keys.EXPIRY, due).next().key());
         find(pairs, index)
-                .ifPresentOrElse(waiter -> answer(waiter, waiter.otherwise(), now), () -> removeAnswer(index, due));
+                .ifPresentOrElse(waiter -> answer(waiter, waiter.otherwise(), now), () -> removeAnswer(index));
     }
 
-    private void removeAnswer(long index, long due) {
-        pairs.exchange(Keys.of(Keys.ANSWER, index), null);
-        cancelExpiry(due, index);
+    private void removeAnswer(long index) {
+        long before = summary.answerBytes;
+        byte[] answer = pairs.exchange(Keys.of(Keys.ANSWER, index), null);
+        cancelExpiry(ByteBuffer.wrap(answer).getLong(Long.BYTES), index);
+        summary.overflowBytes -= isOverflow(answer) ? before - summary.answerBytes : 0;
+        if (summary.handedOverBytes > 0 && pairs.exchange(Keys.of(Keys.HANDED_OVER, index), null) != null) {
+            summary.handedOverBytes -= Sized.ofArray(answer.length);
+        }
     }
 
     private void expireAt(long due, long index) {

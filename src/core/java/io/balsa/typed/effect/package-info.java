@@ -15,10 +15,13 @@
  * <pre>
  * h                         the {@code EffectSummary}: counts, sizes, and when something is due next
  * t  due, kind, key         a timer with its record, or the end of a session whose handler has not run
+ * d  date, kind, key        a timer that is due at a date
+ * y                         the {@code LogDate}
  * k  key                    when the timer of this key is due
  * c  index                  a stashed command
  * q  key, index             its place in the queue of its key
  * a  index                  the answer to a command that was stashed
+ * o  index                  that this answer was handed to its client
  * x  due, index             when that command or answer expires
  * s  session, index         a stashed command of a session; with index 0, that the session is watched
  * e  position               an event

@@ -14,7 +14,7 @@ import io.balsa.show.Answer;
 import io.balsa.show.machine.JsonClient;
 import io.balsa.show.machine.ReaderAnswers;
 import io.balsa.typed.Event;
-import io.balsa.typed.protocol.EffectRequest;
+import io.balsa.typed.protocol.Bookmark;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -43,7 +43,7 @@ public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
 
     private CompletionStage<HttpResponse> add(RoutedRequest routed) {
         String reader = reader(routed);
-        long after = after(routed);
+        Bookmark after = after(routed);
         return change(routed, machine -> machine.addReader(reader, after), ReaderAnswers::confirmed);
     }
 
@@ -55,14 +55,16 @@ public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
 
     private CompletionStage<HttpResponse> confirm(RoutedRequest routed) {
         String reader = reader(routed);
-        long position = routed.number(POSITION, 0)
-                .orElseThrow(() -> HttpProblem.badRequest("position is missing: give that of the last handled event"));
+        if (routed.query(POSITION).isEmpty()) {
+            throw HttpProblem.badRequest("position is missing: give that of the last handled event");
+        }
+        Bookmark position = JsonClient.bookmark(routed.query(POSITION));
         return change(routed, machine -> machine.readers(false).confirm(reader, position), ReaderAnswers::confirmed);
     }
 
     private CompletionStage<HttpResponse> read(RoutedRequest routed) {
         String reader = reader(routed);
-        long after = after(routed);
+        Bookmark after = after(routed);
         Function<JsonClient, CompletionStage<List<Event<byte[]>>>> events = machine -> waiting.handle(
                 routed,
                 limit -> limit.until(found -> !found.isEmpty(), wait -> machine.readers(!wait.isZero())
@@ -74,8 +76,8 @@ public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
         return JsonClient.reader(routed.word("reader"));
     }
 
-    private static long after(RoutedRequest routed) {
-        return routed.number(AFTER, 0).orElse(EffectRequest.CONFIRMED);
+    private static Bookmark after(RoutedRequest routed) {
+        return JsonClient.bookmark(routed.query(AFTER));
     }
 
     private <T> CompletionStage<HttpResponse> change(

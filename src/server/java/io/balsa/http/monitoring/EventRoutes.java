@@ -94,7 +94,7 @@ public final class EventRoutes {
         boolean lost = last.isPresent() && known.isEmpty();
         long from = known.orElseGet(lost ? ring::beginning : ring::end);
         String greeting = "retry: 1000\n: events of this node\n\n" + (lost ? reset(from) : "");
-        EventReader reader = new EventReader(ring, keepAlive);
+        EventStreamClient reader = new EventStreamClient(ring, keepAlive);
         ConnectionStage.readerGone(routed.request()).thenRun(reader::leave);
         Source<ByteString, NotUsed> stream = Source.single(ByteString.fromString(greeting))
                 .concat(Source.unfoldAsync(from, position -> next(reader, position)))
@@ -107,7 +107,7 @@ public final class EventRoutes {
                 Responses.empty(Responses.OK).withEntity(HttpEntities.createChunked(STREAM, stream)));
     }
 
-    private CompletionStage<Optional<Pair<Long, ByteString>>> next(EventReader reader, long position) {
+    private CompletionStage<Optional<Pair<Long, ByteString>>> next(EventStreamClient reader, long position) {
         return reader.after(position)
                 .thenApply(batch -> batch.over()
                         ? Optional.empty()

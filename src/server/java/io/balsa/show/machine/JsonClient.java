@@ -17,6 +17,8 @@ import io.balsa.show.machine.MachineRefusal.Kind;
 import io.balsa.threads.Waits;
 import io.balsa.typed.EncodedClient;
 import io.balsa.typed.ReaderRequests;
+import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.Explanation;
 import io.balsa.typed.protocol.StashReply;
@@ -158,7 +160,7 @@ public final class JsonClient {
 
     /** Sends a query that waits for its condition. */
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
-        return encoded.await(query, wait).exceptionally(failure -> {
+        return encoded.await(query, wait, answer -> answer).exceptionally(failure -> {
             throw refusalIn(failure).equals(Optional.of(Refusal.UNSUPPORTED))
                     ? new MachineRefusal(
                             Kind.MALFORMED, wrapped(failure).getCause().getMessage())
@@ -175,11 +177,12 @@ public final class JsonClient {
                 throw unreadable(Optional.ofNullable(why).flatMap(known -> Explanation.reasonIn(known.reply())));
             });
         }
-        byte[] value =
-                EncodedClient.valueIn(applied.reply()).orElseThrow(() -> isCommand ? reused(applied) : notTyped());
+        byte[] value = EncodedClient.valueIn(CutShort.unmarked(applied.reply()))
+                .orElseThrow(() -> isCommand ? reused(applied) : notTyped());
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ok", true);
         json.put("index", applied.index());
+        CutShort.in(applied.reply()).ifPresent(reason -> json.put("cutShort", reason.word()));
         String line = JsonText.put(json, "reply", value.length == 0 ? "null".getBytes(UTF_8) : value);
         return CompletableFuture.completedFuture(Answer.of(json, line));
     }
@@ -205,10 +208,10 @@ public final class JsonClient {
     }
 
     /** Adds a reader. The list shows first that the machine has events, so a refusal means that it is full. */
-    public CompletionStage<Long> addReader(String reader, long after) {
+    public CompletionStage<Long> addReader(String reader, Bookmark after) {
         ReaderRequests readers = readers(false);
         return readers.list()
-                .thenCompose(list -> readers.register(reader, after).exceptionally(failure -> {
+                .thenCompose(list -> readers.register(reader, after, true).exceptionally(failure -> {
                     throw refusalIn(failure).equals(Optional.of(Refusal.UNSUPPORTED))
                             ? new MachineRefusal(
                                     Kind.TOO_MANY_READERS,
@@ -225,6 +228,19 @@ public final class JsonClient {
     public static String reader(String name) {
         try {
             return new EffectRequest.RemoveReader(name).reader();
+        } catch (IllegalArgumentException invalid) {
+            throw new MachineRefusal(Kind.MALFORMED, invalid.getMessage());
+        }
+    }
+
+    /**
+     * Returns a bookmark or a position; that which the reader has confirmed for no text.
+     *
+     * @throws MachineRefusal when the text is neither
+     */
+    public static Bookmark bookmark(Optional<String> text) {
+        try {
+            return text.map(Bookmark::parse).orElse(Bookmark.CONFIRMED);
         } catch (IllegalArgumentException invalid) {
             throw new MachineRefusal(Kind.MALFORMED, invalid.getMessage());
         }

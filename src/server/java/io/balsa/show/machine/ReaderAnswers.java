@@ -68,6 +68,8 @@ public final class ReaderAnswers {
             json.put("position", event.position());
             json.put("index", event.index());
             json.put("timeMs", event.time());
+            event.date().ifPresent(date -> json.put("date", date.toString()));
+            json.put("bookmark", event.bookmark());
             json.put("version", event.version());
             json.put("type", new String(bytes, 0, blank, UTF_8));
             String line = JsonText.put(json, "event", Arrays.copyOfRange(bytes, blank + 1, bytes.length));

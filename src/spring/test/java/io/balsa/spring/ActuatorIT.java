@@ -150,7 +150,8 @@ final class ActuatorIT {
     /** The names are those of a node's own server, so its dashboards and alerts work. */
     private void assertAllMetrics() throws Exception {
         List<String> names = Files.readAllLines(Path.of("src/test/api/metrics.txt")).stream()
-                .filter(line -> line.matches("raft_\\w+") && !line.matches("raft_(http|client|store)_.*"))
+                .filter(line -> line.matches("raft_\\w+")
+                        && !line.matches("raft_(http|client|store|reader|events|stash|timers)_.*"))
                 .toList();
         String scraped = probe.body("prometheus");
 

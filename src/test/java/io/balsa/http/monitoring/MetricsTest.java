@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.ScriptedMembers;
 import io.balsa.measure.Measures;
+import io.balsa.model.EffectReport;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -47,7 +49,8 @@ final class MetricsTest {
             Pattern.compile("[a-z_:][a-zA-Z0-9_:]*(\\{[a-z_]+=\"[^\"\\n]*\"(,[a-z_]+=\"[^\"\\n]*\")*})? \\S+");
 
     private static final Pattern LABEL = Pattern.compile("([a-z_]+)=\"[^\"]*\"");
-    private static final Set<String> GIVEN = Set.of("cluster", "group", "peer", "le", "method", "route");
+    private static final Set<String> GIVEN =
+            Set.of("cluster", "group", "peer", "le", "method", "route", "machine", "reader");
 
     private final NodeMeters meters = new NodeMeters(new Target("c", "main"), () -> false);
 
@@ -59,6 +62,12 @@ final class MetricsTest {
         meters.streams(() -> 2);
         meters.waiting(() -> 1);
         meters.tunnels(() -> 1);
+        measures.effects(List.of(new EffectReport(
+                "q",
+                OptionalLong.empty(),
+                new EffectReport.OfTimers(-1500, false, List.of()),
+                new EffectReport.OfStash(2, 3, false),
+                new EffectReport.OfEvents(4, List.of(new EffectReport.OfReader("mail", 5, 6000, 0, ""))))));
         meters.measures(
                 measures,
                 new LocalShards(
@@ -198,6 +207,23 @@ final class MetricsTest {
                         "raft_store_compaction_bytes 5.0",
                         "raft_store_damages 6.0");
         assertThat(meters.scrape(ScriptedMembers.status("n1"))).doesNotContain("raft_store_");
+    }
+
+    @Test
+    void readersTheStashAndTimersHaveSeriesWhileTheyExist() {
+        assertThat(meters.scrape(status("Leader", 90))
+                        .replaceAll("\\{.*machine=\"q\".*}", "")
+                        .lines())
+                .contains(
+                        "raft_timers_overdue_seconds 1.5",
+                        "raft_stash_commands 2.0",
+                        "raft_stash_reply_bytes 3.0",
+                        "raft_events_kept_bytes 4.0",
+                        "raft_reader_lag_events 5.0",
+                        "raft_reader_lag_seconds 6.0");
+
+        measures.effects(List.of());
+        assertThat(meters.scrape(status("Leader", 90))).doesNotContain("machine=");
     }
 
     /** After a failover the new leader must first hear from each follower. */

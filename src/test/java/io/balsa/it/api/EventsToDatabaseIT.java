@@ -46,7 +46,7 @@ final class EventsToDatabaseIT {
                 TestCluster cluster = TestCluster.start(WorkQueue::new);
                 JavaPrograms programs = new JavaPrograms(folder)) {
             sql.execute("create table dead (id bigint, task varchar)");
-            sql.execute("create table reader as select cast(0 as bigint) as position");
+            sql.execute("create table reader as select cast('0' as varchar(32)) as bookmark");
             List<Long> jobs = copyUnderKills(cluster, programs, server, sql);
             assertThat(numbers(sql, "select id from dead")).containsExactlyInAnyOrderElementsOf(jobs);
         } finally {
@@ -66,10 +66,10 @@ final class EventsToDatabaseIT {
         List<Long> jobs = new ArrayList<>();
         for (int round = 0; round < KILLS; round++) {
             jobs.addAll(letDie(queue));
-            long before = numbers(sql, "select position from reader").get(0);
+            long before = numbers(sql, "select count(*) from dead").get(0);
             programs.start("copy", command);
             Waiting.await(
-                    "a row", () -> numbers(sql, "select position from reader").get(0) > before);
+                    "a row", () -> numbers(sql, "select count(*) from dead").get(0) > before);
             programs.kill("copy");
             crashLeader(cluster);
         }

@@ -20,6 +20,7 @@ import io.balsa.typed.Event;
 import io.balsa.typed.EventSubscription;
 import io.balsa.typed.Readers;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.WaitCutShortException;
 import io.balsa.typed.effect.Scripted;
 import io.balsa.typed.effect.Scripted.Alarm;
 import io.balsa.typed.effect.Scripted.Do;
@@ -115,10 +116,11 @@ final class TypedEffectsIT {
             EventSubscription<Note> notes = client.events("test", Note.class);
             KeptSession session = join(KeptSession.open(connection, Duration.ofMinutes(1)));
             var ofSession = client.in(session).submit(new Do(TAKE));
+            var strict = client.withStrictWaits().in(session).submit(new Do(TAKE));
             Connection other = kind.open(cluster);
             var ofClient = TypedClient.of(machine(other, "gone", kind)).submit(new Do(TAKE));
             CompletableFuture<String> cancelled = client.submit(new Do(TAKE)).toCompletableFuture();
-            texts(notes, 3);
+            texts(notes, 4);
             var last = client.submit(new Do(TAKE));
             texts(notes, 1);
 
@@ -131,6 +133,10 @@ final class TypedEffectsIT {
 
             assertThat(join(last)).startsWith("got");
             assertThat(join(ofSession)).isEqualTo("none");
+            assertThatThrownBy(() -> join(strict))
+                    .cause()
+                    .isInstanceOfSatisfying(WaitCutShortException.class, cut -> assertThat(cut.reason())
+                            .isEqualTo("session-ended"));
             assertThat(ofClient.toCompletableFuture()).isDone();
         }
     }
@@ -183,9 +189,11 @@ final class TypedEffectsIT {
 
             assertRefused(client.events("test", Alarm.class), "position 1 cannot be read");
             assertRefused(client.events("ahead", Note.class, 7), "no event has the position 7");
+            assertRefused(client.events("foreign", Note.class, 1), "may be that of another cluster");
+            assertRefused(client.events("foreign", Note.class, 2), "may be that of another cluster");
             EventSubscription<Note> notes = client.events("test", Note.class, 1);
             assertThat(texts(notes, 1)).containsExactly("b");
-            assertRefused(client.events("late", Note.class, 0), "were confirmed and are removed");
+            assertRefused(client.events("test", Note.class, 0), "were confirmed and are removed");
             var waiting = notes.next(LONG);
             assertThatThrownBy(() -> notes.next(LONG)).isInstanceOf(IllegalStateException.class);
             assertThat(join(client.removeReader("test"))).isTrue();

@@ -2,6 +2,7 @@ package io.balsa.it.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.example.Counter;
 import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.CountingMachine;
@@ -49,9 +50,9 @@ final class TypedJsonIT {
         nodes.set("raft.http.max-waiting", 4);
         nodes.set("raft.machines.bytes", CountingMachine.class.getName());
         nodes.set("raft.machines.counter", Counter.class.getName());
-        List.of("once", "awaited", "events", "verbs")
+        List.of("once", "awaited", "events", "verbs", "here", "there")
                 .forEach(name -> nodes.set("raft.machines." + name, EchoMachine.class.getName()));
-        List.of("stash", "gone", "died", "crowd")
+        List.of("stash", "gone", "died", "crowd", "large", "cut")
                 .forEach(name -> nodes.set("raft.machines." + name, WorkQueue.class.getName()));
         nodes.start(1);
         nodes.awaitReady(1);
@@ -152,6 +153,70 @@ final class TypedJsonIT {
         assertThat(Waiting.join(claim).json().at("/reply/task").asText()).isEqualTo("mail");
         assertThat(post("commands/Claim?machine=stash", CLAIM, KEY, key).text())
                 .isEqualTo(Waiting.join(claim).text());
+    }
+
+    @Test
+    void aClaimWaitsAlthoughLargeJobsWereHandedOutBefore() throws Exception {
+        long session = session("");
+        for (int job = 1; job <= 20; job++) {
+            CompletableFuture<Answer> claim =
+                    postAsync("commands/Claim?machine=large", CLAIM, KEY, session + ":" + job);
+            Waiting.await("the claim waits", () -> claim.isDone() || nodes.waitingRequests(1) == 1);
+            long id = post("commands/Add?machine=large", ADD.replace("mail", "x".repeat(1_000_000)))
+                    .json()
+                    .get("reply")
+                    .asLong();
+
+            assertThat(Waiting.join(claim).json().at("/reply/id").asLong()).isEqualTo(id);
+            post("commands/Finish?machine=large", "{\"attempt\":1,\"id\":" + id + "}");
+        }
+    }
+
+    @Test
+    void aWaitThatIsCutShortSaysSo() throws Exception {
+        long session = session("");
+        CompletableFuture<Answer> claim = postAsync("commands/Claim?machine=cut", CLAIM, KEY, session + ":1");
+        Waiting.await("the metric", () -> hasMetric("raft_stash_commands", "machine=\"cut\"", 1));
+        nodes.delete(1, API + "sessions/" + session);
+
+        assertThat(Waiting.join(claim).text()).endsWith("\"cutShort\":\"session-ended\",\"reply\":null}");
+        assertThat(post("commands/Claim?machine=cut", "{\"patience\":\"PT0.01S\"}")
+                        .text())
+                .doesNotContain("cutShort");
+    }
+
+    private static boolean hasMetric(String name, String labels, int value) throws Exception {
+        return nodes.get(1, "/metrics")
+                .text()
+                .lines()
+                .anyMatch(line -> line.startsWith(name) && line.contains(labels) && line.endsWith(" " + value + ".0"));
+    }
+
+    @Test
+    void aBookmarkOrPositionFromElsewhereDeletesNoEvent() throws Exception {
+        for (String machine : List.of("here", "there", "there")) {
+            post("commands/Echo?machine=" + machine, ECHO);
+        }
+        nodes.put(1, API + "readers/db?machine=here", "");
+        JsonNode event =
+                nodes.get(1, API + "readers/db/events?machine=here").json().at("/events/0");
+        String bookmark = event.get("bookmark").asText();
+
+        assertThat(event.get("date").asText()).endsWith("Z");
+        assertThat(nodes.put(1, API + "readers/db?machine=there&after=1", "").status())
+                .isEqualTo(410);
+        assertThat(nodes.put(1, API + "readers/db?machine=there&after=1@x", "").status())
+                .isEqualTo(400);
+        nodes.put(1, API + "readers/db?machine=there", "");
+        for (String line : List.of("add db --after ", "read db --after ", "confirm db ")) {
+            assertThat(verb(("readers --machine there " + line + bookmark).split(" "))
+                            .err())
+                    .contains("belongs to another");
+        }
+        assertThat(nodes.post(1, API + "readers/db/confirm?machine=here&position=" + bookmark, "")
+                        .status())
+                .isEqualTo(200);
+        Waiting.await("the metric", () -> hasMetric("raft_reader_lag_events", "machine=\"there\"", 2));
     }
 
     @Test

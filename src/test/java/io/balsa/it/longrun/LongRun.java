@@ -100,7 +100,7 @@ final class LongRun {
     private String play(FiveNodes nodes, Operator operator, Clients clients, History history, Rounds rounds)
             throws Exception {
         nodes.startAll();
-        operator.awaitFormats(FormatLevel.FIFTH);
+        operator.awaitFormats(FormatLevel.NEWEST);
         operator.awaitSound();
         clients.start(new SplittableRandom(seed));
         rounds.awaitProgress();

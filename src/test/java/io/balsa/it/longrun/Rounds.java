@@ -139,7 +139,7 @@ final class Rounds {
 
     /** A cluster is protected against mistakes from format level 5 on. */
     private List<Injection.End> beginMistake(Fault fault, Random random) throws Exception {
-        operator.awaitFormats(FormatLevel.FIFTH);
+        operator.awaitFormats(FormatLevel.NEWEST);
         List<String> victims = shuffled(Mistakes.MAJORITY, random);
         return List.of(begin(
                 fault, fault == Fault.NEEDLESS_RECOVERY ? victims.subList(0, 1) : victims, FiveNodes.ALL, random));

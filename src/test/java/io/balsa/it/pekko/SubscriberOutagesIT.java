@@ -12,9 +12,12 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.coordination.Coordination;
+import io.balsa.coordination.Election;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.lock.LockProtocol;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaMessages.Committed;
 import io.balsa.pekko.BalsaMessages.Subscribe;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -197,6 +201,24 @@ final class SubscriberOutagesIT {
             PekkoApplications.stop(kit.system());
 
             assertThat(join(stream)).isEqualTo(Done.done());
+        }
+    }
+
+    @Test
+    void aReaderLeavesItsElectionBeforeItsConnectionIsClosed() {
+        try (TestCluster cluster = TestCluster.of(Board.Emitting::new).nodes(1).start()) {
+            Connection own = cluster.newClient();
+            CoordinatedShutdown shutdown = CoordinatedShutdown.get(kit.system());
+            shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "close", () -> {
+                own.runtime().abort("the process ends");
+                return CompletableFuture.completedFuture(Done.done());
+            });
+            Election election = Coordination.of(cluster.client()).election(LockProtocol.OF_READERS + "view");
+            subscribe(own);
+            cluster.await("its term", () -> election.leader().isPresent());
+            join(shutdown.runAll(CoordinatedShutdown.unknownReason()));
+
+            assertThat(election.leader()).isEmpty();
         }
     }
 

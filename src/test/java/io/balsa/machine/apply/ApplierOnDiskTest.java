@@ -249,7 +249,7 @@ final class ApplierOnDiskTest {
 
         assertThat(server.await(Local.Blocked.class).index()).isEqualTo(4);
         assertThat(List.of(query("count p"), query("count k"), query("get a"))).containsExactly("0", "10", "1");
-        server.applier.tell(new Applier.Skip(List.of(4L)));
+        server.applier.tell(new Applier.Skip(List.of(4L), List.of()));
         server.awaitApplied();
         assertThat(server.usage()).isEqualTo(before);
     }

@@ -16,6 +16,7 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.RefusedCommand;
@@ -25,6 +26,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -71,7 +73,9 @@ final class PoisonCommandsTest {
         again.commit(5, LOG);
 
         again.raft.expectMessage(new Local.Blocked(
-                4, "the state machine (main) has failed at index 4: java.lang.ArithmeticException: two lines"));
+                4,
+                "the state machine (main) has failed at index 4: java.lang.ArithmeticException: two lines",
+                Optional.of(new SkipCause(4, SkipCause.COMMAND))));
         assertThat(again.settled().appliedIndex()).isEqualTo(3);
         assertThat(again.applied.get()).isEqualTo(3);
         assertThat(again.machine.told()).containsExactly("3:a");
@@ -113,7 +117,7 @@ final class PoisonCommandsTest {
     void aSkippedCommandIsRefusedAlsoWhenItsClientRepeatsIt() {
         ApplierHarness held = held();
 
-        held.applier.tell(new Applier.Skip(List.of(4L)));
+        held.applier.tell(new Applier.Skip(List.of(4L), List.of()));
         held.commitFor(7, Entries.of(SKIP, entry(7, 1, POISON)), held.waiting(7, 7, 1));
 
         assertThat(RefusedCommand.in(held.expectReply(ClientReply.Submitted.class), 0))
@@ -130,7 +134,7 @@ final class PoisonCommandsTest {
         ApplierHarness other = ApplierHarness.of(KIT);
 
         for (ApplierHarness server : List.of(held, other)) {
-            server.applier.tell(new Applier.Skip(List.of(4L)));
+            server.applier.tell(new Applier.Skip(List.of(4L), List.of()));
             server.commit(6, LOG, Entries.of(SKIP));
         }
 
@@ -144,7 +148,7 @@ final class PoisonCommandsTest {
         fixed.commit(5, LOG);
         fixed.expectApplied(5);
 
-        fixed.applier.tell(new Applier.Skip(List.of(4L)));
+        fixed.applier.tell(new Applier.Skip(List.of(4L), List.of()));
         fixed.ask(6, 1, "a read that waits for the entry");
         fixed.commit(6, Entries.of(SKIP));
 
@@ -155,7 +159,7 @@ final class PoisonCommandsTest {
     @Test
     void noSnapshotIsTakenBetweenASkippedCommandAndItsConfiguration() {
         ApplierHarness server = start(new FailingMachine());
-        server.applier.tell(new Applier.Skip(List.of(4L)));
+        server.applier.tell(new Applier.Skip(List.of(4L), List.of()));
         server.commit(5, LOG);
         server.expectApplied(5);
 

@@ -12,9 +12,11 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.Local;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.ReplicaFiles;
+import io.balsa.typed.Effect;
 import io.balsa.typed.effect.Scripted;
 import io.balsa.typed.effect.Scripted.Do;
 import io.balsa.typed.effect.Scripted.OnHeap;
@@ -47,24 +49,28 @@ final class PoisonTimerTest {
     }
 
     @Test
-    void theServerIsHeldBeforeTheEntryAndTwoSkipsGetItPastTheTimer() {
+    void theServerIsHeldBeforeTheEntryAndOneSkipGetsItPastTheTimer() {
         failAt(3);
         OnHeap held = new OnHeap(handlers -> handlers);
         ApplierHarness second = start(held, List.of());
         Local.Blocked blocked = second.raft.expectMessageClass(Local.Blocked.class);
-        assertThat(blocked.problem()).contains("at index 3", "the timer \"b\"", "two skips");
+        assertThat(blocked.problem()).contains("at index 3", "the timer \"b\"");
         assertThat(held.state().tokens())
                 .as("after the first timer was taken back")
                 .isZero();
 
-        second.applier.tell(new Applier.Skip(List.of(3L)));
+        List<SkipCause> causes = List.of(blocked.cause().orElseThrow());
+        second.applier.tell(new Applier.Skip(List.of(3L), causes));
         second.raft.expectMessage(Local.Blocked.NO_MORE);
-        second.raft.expectTerminated(second.applier);
-        assertThat(files.poisonIndex()).isEqualTo(5);
+        assertThat(second.settled().appliedIndex()).isEqualTo(6);
+        assertThat(held.state().tokens()).isEqualTo(11);
 
-        OnHeap past = new OnHeap(handlers -> handlers);
-        assertThat(start(past, List.of(3L, 5L)).settled().appliedIndex()).isEqualTo(6);
-        assertThat(past.state().tokens()).isEqualTo(11);
+        OnHeap past = new OnHeap(handlers -> handlers.onTimer(
+                Scripted.Alarm.class,
+                (state, alarm) -> Effect.persist(new Scripted.State(state.tokens()
+                        + Long.parseLong(alarm.script().replace("throw", "100").replace("add ", ""))))));
+        assertThat(start(past, causes).settled().appliedIndex()).isEqualTo(6);
+        assertThat(past.state().tokens()).as("a replica with fixed code").isEqualTo(11);
     }
 
     private void failAt(long index) {
@@ -73,10 +79,11 @@ final class PoisonTimerTest {
         assertThat(files.poisonIndex()).isEqualTo(index);
     }
 
-    private ApplierHarness start(OnHeap machine, List<Long> skipped) {
+    private ApplierHarness start(OnHeap machine, List<SkipCause> causes) {
         ApplierHarness server = new ApplierHarness(
                 KIT, ApplierHarness.emptyStore(), new RecordingMachine(), unused -> machine, files, EntryId.NONE);
-        server.applier.tell(new Applier.Skip(skipped));
+        server.applier.tell(
+                new Applier.Skip(causes.stream().map(SkipCause::index).toList(), causes));
         server.commit(6, LOG);
         return server;
     }

@@ -51,6 +51,8 @@ final class DigestRoundsTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of(List.of()),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 

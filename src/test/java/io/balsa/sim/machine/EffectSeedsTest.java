@@ -12,6 +12,7 @@ import io.balsa.sim.replay.Requests;
 import io.balsa.sim.replay.Step;
 import io.balsa.sim.replay.StepProgress;
 import io.balsa.sim.runtime.EventCounts;
+import io.balsa.sim.server.SimEnvironment;
 import io.balsa.testkit.Depot;
 import io.balsa.testkit.Simulation;
 import java.time.Duration;
@@ -55,7 +56,14 @@ final class EffectSeedsTest {
             long test, Simulation.Factory<StateMachine> machine, Optional<Simulation.Factory<StateMachine>> old) {
         Code<?> code = Code.withoutInvariants(machine);
         Plan plan = new Plan(
-                code, old.map(Code::withoutInvariants), GENERATORS, List.of(), 1 + test * SEEDS, SEEDS, Duration.ZERO);
+                code,
+                old.map(Code::withoutInvariants),
+                GENERATORS,
+                List.of(),
+                1 + test * SEEDS,
+                SEEDS,
+                SimEnvironment.WALL_CLOCK_AT_START,
+                Duration.ZERO);
         EventCounts counts = new EventCounts();
         for (long seed = plan.firstSeed(); seed < plan.firstSeed() + SEEDS; seed++) {
             counts.add(play(seed, plan));

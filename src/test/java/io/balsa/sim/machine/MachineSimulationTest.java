@@ -11,6 +11,7 @@ import io.balsa.sim.replay.Code;
 import io.balsa.sim.replay.Observation;
 import io.balsa.sim.replay.Step;
 import io.balsa.sim.runtime.EventCounts;
+import io.balsa.sim.server.SimEnvironment;
 import io.balsa.testkit.Simulation;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -113,7 +114,14 @@ final class MachineSimulationTest {
         List<MachineSimulation.Generator> commands =
                 List.of(new MachineSimulation.Generator(Step.Kind.COMMAND, "", random -> "wait"));
         MachineSimulation.Plan plan = new MachineSimulation.Plan(
-                Code.withoutInvariants(factory), Optional.empty(), commands, List.of(), 5, 1, Duration.ofSeconds(1));
+                Code.withoutInvariants(factory),
+                Optional.empty(),
+                commands,
+                List.of(),
+                5,
+                1,
+                SimEnvironment.WALL_CLOCK_AT_START,
+                Duration.ofSeconds(1));
 
         assertThatThrownBy(() -> MachineSimulation.run(plan))
                 .isInstanceOf(AssertionError.class)

@@ -2,21 +2,29 @@ package io.balsa.typed.effect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.balsa.machine.DueHandlerException;
 import io.balsa.machine.HostedMachine;
+import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.session.CommandResult;
 import io.balsa.machine.session.LimitedReplica;
 import io.balsa.machine.session.Sessions;
 import io.balsa.model.Configuration;
+import io.balsa.model.DateStamp;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
+import io.balsa.model.EffectReport;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.SkipCause;
 import io.balsa.typed.Typed;
 import io.balsa.typed.effect.Scripted.Do;
 import io.balsa.typed.effect.Scripted.Hold;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.ReaderList;
 import io.balsa.typed.protocol.ReaderReply;
@@ -29,6 +37,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A typed machine under the real table of sessions and the real quota. The test gives each entry its log time. */
@@ -40,6 +49,7 @@ final class EffectReplica {
     private HostedMachine hosted;
     private Sessions sessions;
     private long quota;
+    private int level = FormatLevel.NEWEST;
     private long index;
     private long time;
 
@@ -57,6 +67,26 @@ final class EffectReplica {
         hosted = HostedMachine.of(machine);
         sessions = new Sessions(hosted);
         limit(quota);
+        atLevel(level);
+    }
+
+    void atLevel(int next) {
+        level = next;
+        effects().atFormatLevel(next);
+    }
+
+    KeptEffects effects() {
+        return hosted.effects().orElseThrow();
+    }
+
+    /** Applies an entry that says what the clocks show at a log time. */
+    void stamp(long next, long earliest, long latest) {
+        machine.applyDateStamp(new Origin(index + 1, next, 0), new DateStamp(earliest, latest, 3_600_000, index));
+        at(next);
+    }
+
+    EffectReport report() {
+        return machine.reportOnEffects(new Origin(index, time, 0)).orElseThrow();
     }
 
     /** Sets the quota on the heap and on disk; 0 for none. */
@@ -69,17 +99,38 @@ final class EffectReplica {
 
     /** Goes on with a new object of the machine, from a snapshot at this version. */
     void restart(int version) {
+        restore(version, image());
+    }
+
+    private byte[] image() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
             sessions.freeze().write(out);
-            hosted.freezable().orElseThrow().freeze().accept(out);
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(out.toByteArray()));
-            start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        out.writeBytes(snapshot());
+        return out.toByteArray();
+    }
+
+    private void restore(int version, byte[] image) {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(image));
+        start();
+        try {
             sessions.read(in);
             machine.restore(version, in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Lets a handler of version 1 fail at an empty entry, takes that entry back, and skips it as a cluster does. */
+    void failAndSkipAt(long next) {
+        byte[] before = image();
+        DueHandlerException failure = catchThrowableOfType(DueHandlerException.class, () -> at(next));
+        restore(1, before);
+        sessions.skip(index, Optional.of(new SkipCause(index, failure.timer())));
+        sessions.begin(index, time);
     }
 
     byte[] snapshot() {
@@ -119,8 +170,9 @@ final class EffectReplica {
         at(end);
     }
 
+    /** Skips an entry whose cause the log does not name. */
     void skipAt(long next) {
-        sessions.skip(index + 1);
+        sessions.skip(index + 1, Optional.empty());
         at(next);
     }
 
@@ -177,6 +229,14 @@ final class EffectReplica {
         return text(machine.query(new EffectRequest.ReadAnswer(ticket).encode()));
     }
 
+    Optional<CutShort> cutShort(Ticket ticket) {
+        return CutShort.in(machine.query(new EffectRequest.ReadAnswer(ticket, true).encode()));
+    }
+
+    void tell(EffectRequest command) {
+        apply(0, command.encode());
+    }
+
     void release(Ticket ticket) {
         apply(0, new EffectRequest.Release(List.of(ticket)).encode());
     }
@@ -190,7 +250,7 @@ final class EffectReplica {
     }
 
     ReaderReply read(String reader, long after) {
-        return reply(machine.query(new EffectRequest.ReadEvents(reader, after, 0).encode()));
+        return reply(machine.query(new EffectRequest.ReadEvents(reader, after, 0, true).encode()));
     }
 
     ReaderList readers() {

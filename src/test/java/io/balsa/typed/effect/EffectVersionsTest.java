@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.example.Bank;
 import io.balsa.typed.Effect;
 import io.balsa.typed.Handlers;
+import io.balsa.typed.NextVersion;
 import io.balsa.typed.Typed;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.effect.Scripted.Alarm;
@@ -19,6 +20,7 @@ import io.balsa.typed.effect.Scripted.State;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.ReaderReply.Part;
 import io.balsa.typed.protocol.Ticket;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Function;
@@ -102,6 +104,51 @@ final class EffectVersionsTest {
         replica.at(10);
 
         assertThat(replica.readers().newest()).isEqualTo(2500);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Scripted.class)
+    void theNextVersionGetsTheTimersThatWereSetAsideAndThoseForDates(Scripted kind) {
+        EffectReplica replica = new EffectReplica(() -> second(kind));
+        replica.stamp(0, 1000, 1000);
+        replica.run("start a 10 throw; at b 1500 throw");
+        replica.failAndSkipAt(10);
+        replica.at(100);
+        replica.machine().upgrade(2);
+        replica.idleUntil(1000);
+
+        assertThat(replica.notes()).containsExactly("new@100", "new@500");
+    }
+
+    @Test
+    void aVersionThatInheritsTheFailingHandlerLeavesItsTimerAside() {
+        EffectReplica replica = new EffectReplica(() -> new NextVersion<State>(new OnHeap(first -> first)) {
+            @Override
+            protected Handlers<State> handlers() {
+                return newHandlers();
+            }
+        });
+        replica.run("start a 10 throw");
+        replica.failAndSkipAt(10);
+        replica.machine().upgrade(2);
+        replica.at(20);
+
+        assertThat(replica.report().timers().setAside()).hasSize(1);
+    }
+
+    @Test
+    void oneSkipIsEnoughForTheEndOfASession() {
+        EffectReplica replica = new EffectReplica(() ->
+                new Bare(handlers -> handlers.onCommand(Scripted.Hold.class, (state, hold) -> Effect.reply("held"))
+                        .emits(Note.class)
+                        .onSessionEnded(Scripted.Hold.class, (state, origin, date) -> Effect.persist(state)
+                                .thenEmit(new Note(date.toEpochMilli() / (origin.session() - 2) + " ended")))));
+        replica.stamp(0, 0, 0);
+        List.of(replica.open(10), replica.open(10)).forEach(session -> replica.hold(session, ""));
+        replica.failAndSkipAt(20);
+
+        assertThat(replica.notes()).containsExactly("20 ended@20");
+        assertThat(replica.report().timers().setAside()).containsExactly("the end of a session");
     }
 
     @Test

@@ -4,6 +4,8 @@ import static io.balsa.typed.protocol.EffectRequest.CONFIRMED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.KeptEffects;
+import io.balsa.model.EffectReport;
+import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.EffectRequest.Confirm;
 import io.balsa.typed.protocol.EffectRequest.ReadEvents;
 import io.balsa.typed.protocol.EffectRequest.Register;
@@ -57,13 +59,46 @@ final class EventsTest {
         assertThat(replica.send(new Register("mail", 2))).isEqualTo(ReaderReply.of(Status.DONE, 2));
 
         assertThat(replica.read("mail", 1)).isEqualTo(ReaderReply.of(Status.REMOVED, 2));
-        assertThat(replica.send(new Register("late", 0))).isEqualTo(ReaderReply.of(Status.REMOVED, 2));
+        assertThat(replica.send(new Register("late", 1))).isEqualTo(ReaderReply.of(Status.REMOVED, 2));
         assertThat(replica.read("mail", 4)).isEqualTo(ReaderReply.of(Status.UNKNOWN_POSITION, 3));
         assertThat(replica.send(new Confirm("mail", Long.MAX_VALUE)).status()).isEqualTo(Status.UNKNOWN_POSITION);
         assertThat(replica.send(new Confirm("mail", 1))).isEqualTo(ReaderReply.of(Status.DONE, 2));
         assertThat(replica.read("late", 2).status()).isEqualTo(Status.NO_READER);
         assertThat(replica.send(new Confirm("late", 3)).status()).isEqualTo(Status.NO_READER);
         assertThat(positions("mail", CONFIRMED)).containsExactly(3L);
+    }
+
+    @Test
+    void aNewReaderThatStoresItsPositionBeginsAtAnyTimeAndOneThatHasLostItIsRefused() {
+        replica.run("emit a; emit b; emit c");
+        replica.send(new Register("mail", 2));
+
+        for (int start = 0; start < 2; start++) {
+            assertThat(replica.send(new Register("database", 0))).isEqualTo(ReaderReply.of(Status.DONE, 2));
+            assertThat(positions("database", 0)).containsExactly(3L);
+            replica.restart(1);
+        }
+        replica.send(new Confirm("database", 3));
+        assertThat(replica.send(new Register("database", 0)).status()).isEqualTo(Status.REMOVED);
+    }
+
+    @Test
+    void aReaderIsStuckUntilItConfirmsThatEvent() {
+        replica.run("emit a; emit b");
+        replica.send(new Register("mail", CONFIRMED));
+        replica.tell(new EffectRequest.Stuck("mail", 0, "no database"));
+        assertThat(replica.report().events().readers().get(0).stuckAt()).isEqualTo(1);
+        replica.tell(new EffectRequest.Stuck("mail", 2, "no  mail\nserver"));
+        replica.send(new Confirm("mail", 1));
+        replica.at(40);
+        replica.restart(1);
+        assertThat(replica.report().after(2).events().readers())
+                .containsExactly(new EffectReport.OfReader("mail", 1, 42, 2, "no  mail?server"));
+
+        replica.send(new Confirm("mail", 2));
+        replica.tell(new EffectRequest.Stuck("mail", 2, "late"));
+        assertThat(replica.report().after(2).events().readers())
+                .containsExactly(new EffectReport.OfReader("mail", 0, 0, 0, ""));
     }
 
     @Test

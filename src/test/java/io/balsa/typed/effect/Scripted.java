@@ -13,6 +13,7 @@ import io.balsa.typed.Typed;
 import io.balsa.typed.TypedDiskMachine;
 import io.balsa.typed.TypedMachine;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
@@ -56,6 +57,14 @@ public enum Scripted {
     private static <S> Effect<S, String> step(Effect<S, String> effect, String[] words, AtomicLong tokens, Origin at) {
         return switch (words[0]) {
             case "start" -> effect.thenStartTimer(words[1], new Alarm(words[3].replace(',', ';')), millis(words[2]));
+            case "at" ->
+                effect.thenStartTimer(
+                        words[1],
+                        new Alarm(words[3].replace(',', ';')),
+                        Instant.ofEpochMilli(Long.parseLong(words[2])));
+            case "pad" ->
+                effect.thenReply(
+                        effect.replied().startsWith("got") ? "x".repeat(Integer.parseInt(words[1])) : effect.replied());
             case "tick" -> effect.thenStartTimer("tick", new Alarm("large 100000; tick"), Duration.ofMillis(10));
             case "cancel" -> effect.thenCancelTimer(words[1]);
             case "emit" -> effect.thenEmit(new Note(words[1]));

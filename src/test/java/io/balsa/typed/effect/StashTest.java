@@ -4,11 +4,17 @@ import static io.balsa.machine.SessionMachine.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.model.FormatLevel;
 import io.balsa.typed.effect.Scripted.Peek;
 import io.balsa.typed.effect.Scripted.Tokens;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.Ticket;
 import io.balsa.typed.protocol.WaitingQuery;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -142,8 +148,90 @@ final class StashTest {
         assertThat(replica.run("take q 0")).isEqualTo("none");
         IntStream.range(0, Stash.MOST_COMMANDS).forEach(each -> replica.stash(0, "take q " + Long.MAX_VALUE));
 
-        assertThat(replica.run("take q 1000")).isEqualTo("none");
         assertThat(replica.nextExpiry()).isEqualTo(Stash.LONGEST_WAIT);
+
+        Ticket further = replica.stash(0, "take q 1000");
+        assertThat(replica.answer(further)).as("for a client of 1.1.0").isEqualTo("none");
+        assertThat(replica.cutShort(further)).contains(CutShort.STASH_FULL);
+        replica.atLevel(FormatLevel.FIFTH);
+        assertThat(replica.run("take q 1000")).isEqualTo("none");
+    }
+
+    @Test
+    void aWaitThatIsCutShortDiffersFromOneThatHasRunOut() {
+        long session = replica.open(50);
+        Ticket over = replica.stash(0, "take q " + Stash.LONGEST_WAIT);
+        Ticket ofAWeek = replica.stash(0, "take r 604800000");
+        Ticket served = replica.stash(0, "take s 604800000");
+        Ticket ended = replica.stash(session, "take q 1000");
+        replica.run("add 1; unstash s; unstash r");
+        replica.at(60);
+        assertThat(replica.cutShort(served)).isEmpty();
+        assertThat(replica.cutShort(ended)).contains(CutShort.SESSION_ENDED);
+
+        replica.at(Stash.LONGEST_WAIT);
+        assertThat(Stream.of(over, ofAWeek).map(replica::answer)).containsOnly("none");
+        assertThat(replica.cutShort(over)).isEmpty();
+        assertThat(replica.cutShort(ofAWeek)).contains(CutShort.LONGEST_WAIT);
+    }
+
+    @Test
+    void answersThatWereHandedOverMakeRoomTheOldestFirst() {
+        Ticket notFetched = largeAnswer();
+        List<Ticket> jobs = new ArrayList<>();
+        for (int job = 0; job < 40; job++) {
+            jobs.add(largeAnswer());
+            replica.tell(new EffectRequest.HandedOver(List.of(jobs.get(job), jobs.get(job))));
+        }
+
+        assertThat(replica.answer(jobs.get(0))).isEqualTo("forgotten");
+        assertThat(Stream.of(notFetched, jobs.get(30), jobs.get(39))
+                        .map(ticket -> replica.answer(ticket).length()))
+                .containsOnly(500_000);
+        assertThat(replica.report().stash().isFull()).isFalse();
+        replica.idleUntil(71_000);
+        assertThat(replica.report().stash().replyBytes()).isZero();
+    }
+
+    private Ticket largeAnswer() {
+        Ticket ticket = replica.stash(0, "take q 1000; pad 500000");
+        replica.run("add 1; unstash q");
+        return ticket;
+    }
+
+    @Test
+    void theWaitOfAClientThatNoLongerAsksEnds() {
+        Ticket neverAsked = replica.stash(0, "take q 600000");
+        Ticket killed = replica.stash(0, "take q 600000");
+        Ticket ofOldClient = replica.stash(0, "take q 600000");
+        Ticket alive = replica.stash(0, "take q 600000");
+        ask(killed, 3);
+        ask(ofOldClient, 30);
+        for (int second = 0; second < 12; second++) {
+            assertThat(replica.answer(killed)).isEqualTo("stashed");
+            ask(alive, 3);
+            replica.effects()
+                    .findAbandoned(1)
+                    .forEach(command ->
+                            replica.tell(EffectRequest.decode(command).orElseThrow()));
+        }
+        replica.run("add 2; unstash q");
+
+        assertThat(Stream.of(neverAsked, killed).map(replica::cutShort))
+                .containsOnly(Optional.of(CutShort.DISCONNECTED));
+        assertThat(Stream.of(ofOldClient, alive).map(replica::answer)).allMatch(reply -> reply.startsWith("got"));
+    }
+
+    @Test
+    void aLeaderThatIsElectedAgainGivesTheClientsTimeToFindIt() {
+        replica.stash(0, "take q 600000");
+
+        assertThat(IntStream.range(0, 30).mapToObj(second -> replica.effects().findAbandoned(1 + second / 10)))
+                .allMatch(List::isEmpty);
+    }
+
+    private void ask(Ticket ticket, int seconds) {
+        replica.effects().onWaitingQuery(new EffectRequest.ReadAnswer(ticket).encode(), Duration.ofSeconds(seconds));
     }
 
     @Test
@@ -154,9 +242,10 @@ final class StashTest {
             assertThat(replica.index()).isLessThan(200_000);
         }
 
+        assertThat(replica.report().stash().isFull()).isTrue();
         replica.idleUntil(71_000);
 
-        assertThat(replica.run("take q 1")).isEqualTo("stashed");
+        assertThat(replica.answer(replica.stash(0, "take q 1"))).isEqualTo("stashed");
     }
 
     @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.machine.DueHandlerException;
+import io.balsa.typed.protocol.CutShort;
+import io.balsa.typed.protocol.Ticket;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -119,7 +121,42 @@ final class TimersTest {
     }
 
     @Test
-    void twoSkipsPutOffTheTimerThatFailsAndNoOther() {
+    void oneSkipSetsTheTimerThatFailsAsideAndDelaysNoOther() {
+        replica.stamp(0, 1000, 1000);
+        Ticket waiter = replica.stash(0, "take q 1000");
+        replica.run("start a 10 emit before; start b 11 throw; at c 1012 throw; start d 13 emit after");
+        replica.failAndSkipAt(50);
+        replica.failAndSkipAt(50);
+        replica.at(50);
+
+        assertThat(replica.notes()).containsExactly("before@50", "after@50");
+        assertThat(replica.answer(waiter)).isEqualTo("stashed");
+        replica.idleUntil(Duration.ofDays(1000).toMillis());
+        assertThat(replica.report().timers().setAside()).containsExactly("the timer \"b\"", "the timer \"c\"");
+        replica.run("cancel b; start c 1 nothing");
+        assertThat(replica.report().timers().setAside()).isEmpty();
+    }
+
+    @Test
+    void aSkipSparesTheTimerThatHasOnlyWokenTheCommandThatFails() {
+        Ticket poison = replica.stash(0, "picky; take q 1000");
+        replica.run("start a 10 emit fired,add 1,unstash q");
+        replica.failAndSkipAt(10);
+
+        assertThat(replica.notes()).containsExactly("fired@10");
+        assertThat(replica.cutShort(poison)).contains(CutShort.SKIP);
+    }
+
+    @Test
+    void theReportSaysHowLateTheNextTimerIs() {
+        replica.run("start a 100 nothing");
+
+        assertThat(replica.report().after(99).timers().overdue()).isZero();
+        assertThat(replica.report().after(350).timers().overdue()).isEqualTo(250);
+    }
+
+    @Test
+    void twoSkipsOfAnOlderLogPutOffTheTimerThatFailsAndNoOther() {
         replica.run("start a 10 emit before; start b 11 throw; start c 12 emit after; start d 90 emit later");
 
         replica.skipAt(50);

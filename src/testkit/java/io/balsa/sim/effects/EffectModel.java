@@ -22,6 +22,7 @@ final class EffectModel {
     private final StashModel stash = new StashModel();
     private final EventModel events = new EventModel();
     private final Set<Long> watched = new HashSet<>();
+    private long stampedAt;
 
     /** @param timeAt gives the time of the entry at an index */
     EffectModel(LongUnaryOperator timeAt, EventCounts counts) {
@@ -31,14 +32,22 @@ final class EffectModel {
 
     /** @param reply to a command or a query */
     void follow(Step step, List<HandlerCall> calls, byte[] reply) {
-        boolean beginsEntry = step.kind() == Step.Kind.END_OF_SESSION || step.kind() == Step.Kind.EXPIRY;
-        reach(beginsEntry ? step.index() - 1 : step.index());
+        boolean beginsEntry = step.kind() == Step.Kind.END_OF_SESSION
+                || step.kind() == Step.Kind.EXPIRY
+                || step.kind() == Step.Kind.DATE;
+        if (step.index() != stampedAt || !beginsEntry) { // a stamp can make a timer due in the past
+            reach(beginsEntry ? step.index() - 1 : step.index());
+        }
         Origin entry = new Origin(step.index(), timeAt.applyAsLong(step.index()), step.session());
         switch (step.kind()) {
             case COMMAND -> onCommand(entry, EffectRequest.decode(step.bytes()), calls, reply);
             case QUERY -> EffectRequest.decode(step.bytes()).ifPresent(query -> onQuery(entry, query, reply));
             case END_OF_SESSION -> onEndOfSession(entry, calls);
             case EXPIRY -> onExpiry(entry, calls);
+            case DATE -> {
+                stampedAt = step.index();
+                timers.onStamp(entry.time(), step.stamp());
+            }
             case UPGRADE -> timers.forgetRecords();
             case START -> {}
         }
@@ -53,6 +62,8 @@ final class EffectModel {
     private void onCommand(Origin entry, Optional<EffectRequest> own, List<HandlerCall> calls, byte[] reply) {
         if (own.isPresent() && own.get() instanceof EffectRequest.Release release) {
             release.tickets().forEach(stash::release);
+        } else if (own.isPresent() && own.get() instanceof EffectRequest.Abandon abandon) {
+            stash.abandon(abandon.indexes(), entry.time());
         } else if (own.isPresent() && calls.isEmpty()) {
             events.onCommand(entry.index(), own.get(), reply);
         } else if (calls.isEmpty() || !calls.get(0).origin().equals(entry)) {

@@ -16,7 +16,14 @@ import java.util.stream.Stream;
  * @param actions with the bytes of timers and events in place of their records
  */
 record HandlerCall(
-        Kind kind, Origin origin, int version, String input, String reply, boolean watches, List<Action> actions) {
+        Kind kind,
+        Origin origin,
+        long date,
+        int version,
+        String input,
+        String reply,
+        boolean watches,
+        List<Action> actions) {
 
     enum Kind {
         COMMAND,

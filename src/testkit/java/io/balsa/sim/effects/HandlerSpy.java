@@ -35,27 +35,27 @@ public final class HandlerSpy {
         }
 
         @Override
-        public Handled onCommand(Origin origin, byte[] command) {
-            Handled handled = handlers.onCommand(origin, command);
+        public Handled onCommand(Origin origin, long date, byte[] command) {
+            Handled handled = handlers.onCommand(origin, date, command);
             String reply = handled.isRefused() ? "" : text(handled.reply());
             boolean watches = watchesSenderOf(command);
             List<Action> actions = encoded(handled.actions());
-            calls.add(new HandlerCall(Kind.COMMAND, origin, version(), text(command), reply, watches, actions));
+            calls.add(new HandlerCall(Kind.COMMAND, origin, date, version(), text(command), reply, watches, actions));
             return handled;
         }
 
         @Override
-        public List<Action> onTimer(Origin origin, byte[] timer) {
-            return noted(Kind.TIMER, origin, text(timer), handlers.onTimer(origin, timer));
+        public List<Action> onTimer(Origin origin, long date, byte[] timer) {
+            return noted(Kind.TIMER, origin, date, text(timer), handlers.onTimer(origin, date, timer));
         }
 
         @Override
-        public List<Action> onSessionEnded(Origin origin) {
-            return noted(Kind.END_OF_SESSION, origin, "", handlers.onSessionEnded(origin));
+        public List<Action> onSessionEnded(Origin origin, long date) {
+            return noted(Kind.END_OF_SESSION, origin, date, "", handlers.onSessionEnded(origin, date));
         }
 
-        private List<Action> noted(Kind kind, Origin origin, String input, List<Action> actions) {
-            calls.add(new HandlerCall(kind, origin, version(), input, "", false, encoded(actions)));
+        private List<Action> noted(Kind kind, Origin origin, long date, String input, List<Action> actions) {
+            calls.add(new HandlerCall(kind, origin, date, version(), input, "", false, encoded(actions)));
             return actions;
         }
 
@@ -68,6 +68,8 @@ public final class HandlerSpy {
         private Action encoded(Action action) {
             if (action instanceof Action.StartTimer start) {
                 return new Action.StartTimer(start.key(), text(encodeTimer(start.timer())), start.delay());
+            } else if (action instanceof Action.StartTimerAt start) {
+                return new Action.StartTimerAt(start.key(), text(encodeTimer(start.timer())), start.date());
             }
             return action instanceof Action.Emit emit ? new Action.Emit(text(encodeEvent(emit.event()))) : action;
         }
@@ -95,6 +97,16 @@ public final class HandlerSpy {
         @Override
         public boolean emits() {
             return handlers.emits();
+        }
+
+        @Override
+        public boolean readsDate() {
+            return handlers.readsDate();
+        }
+
+        @Override
+        public boolean declaresEffects() {
+            return handlers.declaresEffects();
         }
 
         @Override

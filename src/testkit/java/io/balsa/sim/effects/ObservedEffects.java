@@ -91,6 +91,8 @@ public final class ObservedEffects {
         for (Action action : call.actions()) {
             if (action instanceof Action.StartTimer start) {
                 leaps.noteDelay(start.delay());
+            } else if (action instanceof Action.StartTimerAt start) {
+                leaps.noteDelay(start.date() - call.date());
             } else if (action instanceof Action.StashCommand stash) {
                 leaps.noteDelay(Math.min(stash.longestWait(), StashModel.LONGEST_WAIT));
             } else if (action instanceof Action.Emit) {

@@ -133,6 +133,10 @@ final class StashModel {
         end(waiter -> waiter.origin().session() == entry.session(), entry.time());
     }
 
+    void abandon(List<Long> indexes, long time) {
+        end(waiter -> indexes.contains(waiter.origin().index()), time);
+    }
+
     private void end(Predicate<Waiter> isOver, long time) {
         for (Waiter waiter : waiting.values().stream().filter(isOver).toList()) {
             answer(waiter, waiter.otherwise(), Math.min(time, waiter.until()));

@@ -1,6 +1,7 @@
 package io.balsa.sim.effects;
 
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.DateStamp;
 import io.balsa.sim.runtime.Violation;
 import io.balsa.typed.effect.Action;
 import java.util.ArrayList;
@@ -12,17 +13,28 @@ import java.util.Optional;
 final class TimerModel {
     /** Replicas must agree on the order of timers that are due together, so it is fixed. */
     private static final Comparator<Timer> ORDER = Comparator.comparingLong(Timer::due)
+            .thenComparingLong(Timer::date)
             .thenComparing(timer -> timer.session() == 0)
             .thenComparingInt(timer -> timer.key().length())
             .thenComparing(Timer::key);
 
     private final List<Timer> running = new ArrayList<>();
 
+    /** The date minus the log time, and the date that was reached before the last stamp. */
+    private long offset;
+
+    private long reached;
+
     /**
      * @param session the one that has ended; 0 for a timer with a key
      * @param input what its handler gets; empty when an upgrade may have changed that
+     * @param date -1 for a timer in log time
      */
-    private record Timer(long due, long session, String key, Optional<String> input) {
+    private record Timer(long due, long session, String key, Optional<String> input, long date) {
+        Timer(long due, long session, String key, Optional<String> input) {
+            this(due, session, key, input, -1);
+        }
+
         @Override
         public String toString() {
             return (session == 0 ? "the timer \"" + key + "\"" : "the end of session " + session) + ", due at " + due;
@@ -35,10 +47,27 @@ final class TimerModel {
                 cancel(start.key());
                 running.add(
                         new Timer(entry.time() + start.delay(), 0, start.key(), Optional.of((String) start.timer())));
+            } else if (action instanceof Action.StartTimerAt start) {
+                cancel(start.key());
+                Optional<String> input = Optional.of((String) start.timer());
+                running.add(
+                        start.date() <= call.date()
+                                ? new Timer(entry.time() + 1, 0, start.key(), input)
+                                : new Timer(start.date() - offset, 0, start.key(), input, start.date()));
             } else if (action instanceof Action.CancelTimer cancel) {
                 cancel(cancel.key());
             }
         }
+    }
+
+    /** Moves the timers for dates to the log time at which the new date reaches them. */
+    void onStamp(long time, DateStamp stamp) {
+        reached = Math.max(reached, time + offset);
+        offset = Math.max(stamp.earliest(), Math.min(time + offset, stamp.latest())) - time;
+        running.replaceAll(timer -> {
+            long due = timer.date() <= reached ? Math.min(time, timer.date() - offset) : timer.date() - offset;
+            return timer.date() < 0 ? timer : new Timer(Math.max(0, due), 0, timer.key(), timer.input(), timer.date());
+        });
     }
 
     private void cancel(String key) {
@@ -50,7 +79,8 @@ final class TimerModel {
     }
 
     void forgetRecords() {
-        running.replaceAll(timer -> new Timer(timer.due(), timer.session(), timer.key(), Optional.empty()));
+        running.replaceAll(
+                timer -> new Timer(timer.due(), timer.session(), timer.key(), Optional.empty(), timer.date()));
     }
 
     /** Checks that this call is that of the next timer, and returns when that was due. */

@@ -6,6 +6,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.sim.replay.ByteText;
 import io.balsa.sim.replay.Observation;
 import io.balsa.sim.replay.Step;
+import io.balsa.typed.protocol.EffectRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -80,7 +81,10 @@ final class MachineHistory {
         for (int at = 0; at < steps.size(); at++) {
             Step step = steps.get(at);
             replies.put(step, model.get(at).reply());
-            if (step.kind() != Step.Kind.COMMAND) {
+            boolean isOfLeader = EffectRequest.decode(step.bytes())
+                    .filter(EffectRequest.Abandon.class::isInstance)
+                    .isPresent();
+            if (step.kind() != Step.Kind.COMMAND || isOfLeader) {
                 continue;
             }
             commands.put(step.index(), step);

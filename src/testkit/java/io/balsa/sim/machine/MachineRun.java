@@ -60,6 +60,7 @@ final class MachineRun {
         this.recorder = new StepRecorder(progress, name -> new ObservedEffects(name, seed, entries));
         this.cluster = new MachineCluster(seed, requests.declareEffects(), this::host);
         this.environment = cluster.environment();
+        environment.setWallMillis(plan.firstDate());
         this.faults = new MachineFaults(cluster, counts);
         environment.network().addTap(new Repetitions());
         environment.network().addTap(entries);

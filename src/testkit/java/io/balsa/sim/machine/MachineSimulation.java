@@ -58,6 +58,7 @@ public final class MachineSimulation {
             List<FollowUp<?, ?>> followUps,
             long firstSeed,
             int seeds,
+            long firstDate,
             Duration patience) {}
 
     /** Makes the commands or the queries for the machine of a name, which is empty for the main machine. */

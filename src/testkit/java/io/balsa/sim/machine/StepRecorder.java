@@ -3,8 +3,11 @@ package io.balsa.sim.machine;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.NamedMachines;
+import io.balsa.machine.SchemaMachine;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.StateMachine;
+import io.balsa.model.DateStamp;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.sim.effects.HandlerSpy;
 import io.balsa.sim.effects.ObservedEffects;
@@ -108,6 +111,7 @@ final class StepRecorder {
         private final ObservedEffects observed;
         private final HandlerSpy spy = new HandlerSpy();
         private boolean hasState;
+        private int level;
 
         /** The index of the last configuration, which is where an upgrade happens. */
         private long configurationIndex;
@@ -128,7 +132,9 @@ final class StepRecorder {
 
         @Override
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-            if (arguments != null && arguments[0] instanceof Origin entry) {
+            if (method.getName().equals("applyDateStamp")) {
+                return stamp((Origin) arguments[0], (DateStamp) arguments[1]);
+            } else if (arguments != null && arguments[0] instanceof Origin entry) {
                 arguments[0] = observed.inMachineTime(entry);
             }
             return switch (method.getName()) {
@@ -138,6 +144,25 @@ final class StepRecorder {
                 case "nextExpiry" -> observed.inClusterTime((Long) MachineProxy.call(machine, method, arguments));
                 default -> pass(method, arguments);
             };
+        }
+
+        /** A replay knows only the newest format level, so the machine gets no stamp below it. */
+        private Object stamp(Origin entry, DateStamp ofCluster) {
+            if (level == FormatLevel.NEWEST) {
+                Origin origin = observed.inMachineTime(entry);
+                long leaps = origin.time() - entry.time();
+                DateStamp stamp = new DateStamp(
+                        ofCluster.earliest() + leaps,
+                        ofCluster.latest() + leaps,
+                        DateStamp.LAST_DATE,
+                        ofCluster.nonce());
+                SchemaMachine typed = machine.withSchemas().orElseThrow();
+                typed.applyDateStamp(origin, stamp);
+                typed.reportOnEffects(origin)
+                        .filter(report -> report.date().isPresent())
+                        .ifPresent(taken -> record(Step.of(Step.Kind.DATE, name, origin, stamp.encode())));
+            }
+            return null;
         }
 
         private Object take(Step.Kind kind, Method method, Object[] arguments) throws Throwable {
@@ -153,7 +178,8 @@ final class StepRecorder {
         private Object pass(Method method, Object[] arguments) throws Throwable {
             switch (method.getName()) {
                 case "formatLevel" -> {
-                    formatLevel = Math.max(formatLevel, (Integer) arguments[0]);
+                    level = (Integer) arguments[0];
+                    formatLevel = Math.max(formatLevel, level);
                     configurationIndex = (Long) arguments[1];
                 }
                 case "query", "queryInBackground" ->

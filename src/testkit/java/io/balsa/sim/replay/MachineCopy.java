@@ -111,6 +111,7 @@ public final class MachineCopy {
             }
             case END_OF_SESSION -> machine.timed().orElseThrow().sessionEnded(step.origin());
             case EXPIRY -> expireIfDue(machine.timed().orElseThrow(), step);
+            case DATE -> machine.withSchemas().orElseThrow().applyDateStamp(step.origin(), step.stamp());
             case UPGRADE -> upgrade(machine, step);
             case START -> {}
         }

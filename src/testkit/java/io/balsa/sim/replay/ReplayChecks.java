@@ -1,6 +1,7 @@
 package io.balsa.sim.replay;
 
 import io.balsa.InternalApi;
+import io.balsa.machine.DateUse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,12 +134,19 @@ public final class ReplayChecks implements AutoCloseable {
         while (from < smallest.steps().size() && System.nanoTime() - deadline < 0) {
             List<Step> fewer = new ArrayList<>(smallest.steps());
             boolean removed =
-                    fewer.subList(from, Math.min(fewer.size(), from + size)).removeIf(Step::isOptional);
+                    fewer.subList(from, Math.min(fewer.size(), from + size)).removeIf(this::mayBeLeftOut);
             Optional<Counterexample> smaller = removed ? again(found.cause(), fewer) : Optional.empty();
             smallest = smaller.orElse(smallest);
             from += smaller.isPresent() ? 0 : size;
         }
         return smallest;
+    }
+
+    /** Without its stamps, a handler would get a date that no cluster gives it. */
+    private boolean mayBeLeftOut(Step step) {
+        return step.isOptional()
+                && (step.kind() != Step.Kind.DATE
+                        || requests.machines().stream().map(DateUse::of).noneMatch(DateUse.READS::equals));
     }
 
     /** Ends the second JVM. Any thread may call this. */

@@ -13,6 +13,7 @@ import io.balsa.typed.TypedInspection;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.Ticket;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -159,6 +160,8 @@ public final class Requests {
                     case QUERY -> "query " + ByteText.of(step.bytes());
                     case END_OF_SESSION -> "session " + step.session() + " ends";
                     case EXPIRY -> "expire at log time " + step.time();
+                    case DATE ->
+                        "the date is " + Instant.ofEpochMilli(step.stamp().earliest());
                     case UPGRADE -> "upgrade to version " + step.version();
                 };
     }

@@ -2,7 +2,9 @@ package io.balsa.sim.replay;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.DateStamp;
 import java.io.Serializable;
+import java.nio.ByteBuffer;
 
 /**
  * One call of a state machine by its host.
@@ -11,7 +13,7 @@ import java.io.Serializable;
  * @param index of the entry in the log; for a query, of the last entry that was applied
  * @param time log time in milliseconds
  * @param version the version that an upgrade begins, otherwise 0
- * @param bytes the command or the query, otherwise empty
+ * @param bytes the command, the query or the stamp with the date, otherwise empty
  */
 @InternalApi
 public record Step(Kind kind, String machine, long index, long time, long session, int version, byte[] bytes)
@@ -27,6 +29,7 @@ public record Step(Kind kind, String machine, long index, long time, long sessio
         QUERY,
         END_OF_SESSION,
         EXPIRY,
+        DATE,
         UPGRADE
     }
 
@@ -36,6 +39,10 @@ public record Step(Kind kind, String machine, long index, long time, long sessio
 
     public static Step upgrade(String machine, long index, int version) {
         return new Step(Kind.UPGRADE, machine, index, 0, 0, version, new byte[0]);
+    }
+
+    public DateStamp stamp() {
+        return DateStamp.read(ByteBuffer.wrap(bytes));
     }
 
     Origin origin() {

@@ -65,6 +65,11 @@ public abstract class SimServer {
         return new SimEngine.Provider(SimSettings.TABLE_BYTES);
     }
 
+    /** Returns its wall clock, in ms since 1970. */
+    protected long wallMillis() {
+        return environment.wallMillis();
+    }
+
     protected Trace traceOf(SimProcess process) {
         return Trace.NONE;
     }
@@ -213,7 +218,7 @@ public abstract class SimServer {
                 incarnation.view,
                 new StateObserver(incarnation, files),
                 traceOf(process),
-                environment::wallMillis,
+                this::wallMillis,
                 newEngines()));
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A client that reads the event stream, until it disconnects. */
-final class EventReader {
+final class EventStreamClient {
     private static final EventRing.Batch OVER = new EventRing.Batch(false, List.of(), 0, true);
 
     private final EventRing ring;
@@ -17,7 +17,7 @@ final class EventReader {
     /**
      * @param keepAlive after this time without an event the next batch is empty
      */
-    EventReader(EventRing ring, Duration keepAlive) {
+    EventStreamClient(EventRing ring, Duration keepAlive) {
         this.ring = ring;
         this.keepAlive = keepAlive;
     }

@@ -1,0 +1,96 @@
+package io.balsa.coordination;
+
+import io.balsa.typed.Event;
+import io.balsa.typed.TypedClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Gives the events of a typed state machine to a handler, in order and at least once.
+ *
+ * <pre>{@code
+ * EventReader reader = EventReader.start(queue, "pager", Dead.class, event -> pager.call(event.value()));
+ * }</pre>
+ *
+ * <p>An event is confirmed when the handler has returned. If it throws, it gets the same event again, after a pause
+ * that grows from 0.1 to 30 seconds. After three failures, or when one call takes 30 seconds, the cluster raises the
+ * alarm {@code reader-stuck}. No event is skipped, unless an operator confirms it.
+ *
+ * <p>Start it in each instance of a program. They hold an {@link Election}, so one is active. Another takes over at
+ * once when that one is closed or has failed five times in a row, and after ten seconds when it dies. A handler is
+ * interrupted when its instance loses contact with the cluster for as long. One that was paused may still finish an
+ * event beside its successor.
+ */
+public final class EventReader implements AutoCloseable {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final HandlerLoop<?> loop;
+
+    /**
+     * Handles the events of one reader, one at a time, on a daemon thread of that reader.
+     *
+     * @param <E> the type of the events
+     */
+    @FunctionalInterface
+    public interface Handler<E> {
+        /** May block, and must return only when its work is done. So it must wait for a stage that it has begun. */
+        void handle(Event<E> event) throws Exception;
+    }
+
+    private EventReader(HandlerLoop<?> loop) {
+        this.loop = loop;
+        loop.start();
+    }
+
+    /**
+     * Begins to read after the events that the reader has confirmed; does not block. A new reader begins with the
+     * oldest event that is kept.
+     *
+     * @param reader the name, as for {@link TypedClient#events(String, Class)}
+     * @param type a record, or a sealed interface of all records that the state machine emits
+     * @throws IllegalArgumentException when the name or the type does not fit
+     */
+    public static <E> EventReader start(TypedClient machine, String reader, Class<E> type, Handler<E> handler) {
+        return new EventReader(new HandlerLoop<>(machine, reader, type, Optional.empty(), handler));
+    }
+
+    /**
+     * Does the same for a handler that stores {@link Event#bookmark} in one transaction with its results, and so
+     * handles each event exactly once.
+     *
+     * @param stored returns the stored bookmark; null or "0" before the first. It is called whenever this instance
+     *     becomes active and after each failure, but never while the handler runs. It may block and throw, as the
+     *     handler may
+     */
+    public static <E> EventReader start(
+            TypedClient machine, String reader, Class<E> type, Callable<String> stored, Handler<E> handler) {
+        return new EventReader(new HandlerLoop<>(machine, reader, type, Optional.of(stored), handler));
+    }
+
+    /** Returns whether this is the instance that gets the events. */
+    public boolean isActive() {
+        return loop.isActive();
+    }
+
+    /**
+     * Completes when this reader or its connection was closed. It waits through outages and upgrades.
+     *
+     * @return fails with a {@link io.balsa.client.RefusedException} when the reader cannot go on without skipping
+     *     events: it was removed, its bookmark is of another cluster, or it lacks the record of an event. The log has
+     *     that error too
+     */
+    public CompletionStage<Void> whenStopped() {
+        return loop.stopped().minimalCompletionStage();
+    }
+
+    /**
+     * Lets another instance take over. A handler that is running has five seconds to finish, and is then interrupted.
+     * The cluster goes on keeping the events for this name, until {@link TypedClient#removeReader}.
+     */
+    @Override
+    public void close() {
+        loop.close(CLOSE_TIMEOUT);
+    }
+}
