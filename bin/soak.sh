@@ -80,6 +80,7 @@ seeds() {
     step seeds-store bin/sim.sh --seeds 1000 --profile store
     step seeds-locks bin/sim.sh --seeds 1000 --profile locks
     longer EffectSeedsTest simulation.seeds=500
+    longer DeadlineSeedsTest sim.deadlines=500
     longer ShardSeedsTest sim.shards=500
     longer HttpClientSeedsTest sim.http.seeds=20000
     step schedules bin/schedules.sh --seeds 3000
