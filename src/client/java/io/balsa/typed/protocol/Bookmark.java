@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * A position together with the source of its event: one state machine in one group of one cluster. Programs store its
- * text, such as {@code 17@3f9a0c21d4e7}, so that must not change.
+ * text, such as {@code 17@242674583658282}, so that must not change.
  *
  * @param source {@link #NO_SOURCE} for a bare position
  */
@@ -18,9 +18,9 @@ public record Bookmark(long position, long source) {
     /** Stands for the position that the reader has confirmed. */
     public static final Bookmark CONFIRMED = new Bookmark(EffectRequest.CONFIRMED, NO_SOURCE);
 
-    private static final Pattern FORM = Pattern.compile("(\\+?[0-9]+)(?:@([1-9a-f][0-9a-f]{11}))?");
+    private static final Pattern FORM = Pattern.compile("(\\+?[0-9]+)(?:@([12][0-9]{14}))?");
 
-    /** Returns a source of twelve hexadecimal digits that depends on all bits of a number. */
+    /** Returns a source of 15 digits that depends on all bits of a number. */
     public static long sourceOf(long nonce) {
         return (1L << 47) | ((nonce * 0x9E3779B97F4A7C15L) >>> 17);
     }
@@ -37,7 +37,7 @@ public record Bookmark(long position, long source) {
                     + ": give the whole bookmark of an event," + " its position, or 0 before the first");
         }
         return new Bookmark(
-                Long.parseLong(form.group(1)), form.group(2) == null ? NO_SOURCE : Long.parseLong(form.group(2), 16));
+                Long.parseLong(form.group(1)), form.group(2) == null ? NO_SOURCE : Long.parseLong(form.group(2)));
     }
 
     public boolean hasSource() {
@@ -46,6 +46,6 @@ public record Bookmark(long position, long source) {
 
     @Override
     public String toString() {
-        return position + (hasSource() ? "@" + Long.toHexString(source) : "");
+        return position + (hasSource() ? "@" + source : "");
     }
 }

@@ -43,6 +43,9 @@ final class EveryGroupIT {
     /** The beginnings of the metrics that are about a whole node or cluster. All others must exist for each group. */
     private static final String OF_NO_GROUP = "raft_(shards_|http_(event_streams|waiting|tunnels)|client_pending).*";
 
+    /** Only groups with a typed state machine have these. */
+    private static final String OF_EFFECTS = "raft_(events|stash|timers)_.*";
+
     private static final Pattern IN_SHARD = Pattern.compile("(--group |/groups/)(\\w+-\\d)|--shard |/shards/accounts/");
 
     private final Map<String, Scope> scopes = new TreeMap<>(VerbScopes.all());
@@ -119,8 +122,12 @@ final class EveryGroupIT {
         }
         softly.assertThat(metricsOf("main"))
                 .as("metrics that a shard lacks")
-                .filteredOn(name -> !name.matches(OF_NO_GROUP))
+                .filteredOn(name -> !name.matches(OF_NO_GROUP) && !name.matches(OF_EFFECTS))
                 .isSubsetOf(metricsOf("accounts-0"));
+        softly.assertThat(metricsOf("main"))
+                .filteredOn(name -> name.matches(OF_EFFECTS))
+                .isNotEmpty()
+                .isSubsetOf(metricsOf("orders-0"));
         softly.assertAll();
     }
 
