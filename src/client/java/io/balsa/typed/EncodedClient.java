@@ -86,13 +86,13 @@ public final class EncodedClient {
                 releases.withdraw(stashed.ticket(), keepsAnswer);
             }
         });
-        return answer.thenApply(
-                applied -> { // before the program gets it, because that may close its client next
-                    if (!result.isDone()) {
-                        releases.answered(stashed.ticket(), applied.reply().length, keepsAnswer);
-                    }
-                    return applied;
-                });
+        // The release goes out before the program gets the answer, because the program may close its client next.
+        return answer.thenApply(applied -> {
+            if (!result.isDone()) {
+                releases.answered(stashed.ticket(), applied.reply().length, keepsAnswer);
+            }
+            return applied;
+        });
     }
 
     /** Returns whether a reply says that the machine cannot read the request. */

@@ -7,15 +7,22 @@ import io.balsa.example.Auction;
 import io.balsa.example.Auction.Bid;
 import io.balsa.example.Auction.Open;
 import io.balsa.example.Auction.Sold;
+import io.balsa.example.Bank;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
+import io.balsa.typed.Command;
+import io.balsa.typed.Effect;
 import io.balsa.typed.Event;
+import io.balsa.typed.Handlers;
+import io.balsa.typed.NextVersion;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.effect.Scripted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +80,59 @@ final class ClusterDatesIT {
                     "the alarm",
                     () -> join(cluster.client().admin().status()).toString().contains("the date stands still"));
             assertThat(join(auction.submit(new Bid(10)))).isFalse();
+        }
+    }
+
+    @Test
+    void aTimerForADateFiresBelowFormatLevelSixToo() {
+        try (TestCluster cluster = TestCluster.of(Scripted.HEAP::create)
+                .nodes(1)
+                .setting("raft.format-level", 5)
+                .start()) {
+            TypedClient tokens = TypedClient.of(cluster.client());
+            join(tokens.submit(new Scripted.Do("at a " + END.toEpochMilli() + " add 1")));
+
+            assertThat(join(tokens.await(new Scripted.Tokens(1), Duration.ofMinutes(1))))
+                    .isEqualTo(1);
+        }
+    }
+
+    /** The first version of a bank that reads the date. */
+    private static final class DatedBank extends NextVersion<Bank.Accounts> {
+        record Today() implements Command<Instant> {}
+
+        DatedBank() {
+            super(new Bank());
+        }
+
+        @Override
+        protected Handlers<Bank.Accounts> handlers() {
+            return newHandlers().onCommand(Today.class, (accounts, today, origin, date) -> Effect.reply(date));
+        }
+    }
+
+    @Test
+    void aCommandWaitsForTheFirstDateWhileTwoClocksDisagree() {
+        try (TestCluster cluster = TestCluster.of(Bank::new).nodes(2).date(END).start()) {
+            TestNode slow = cluster.nodes().get(0);
+            slow.setClockError(Duration.ofDays(-365));
+            cluster.nodes().forEach(node -> node.restart(DatedBank::new));
+            cluster.awaitApplied();
+            CompletionStage<Instant> today = TypedClient.of(cluster.client()).submit(new DatedBank.Today());
+            cluster.await(
+                    "a refusal",
+                    () -> cluster.leader()
+                                            .raft()
+                                            .internals()
+                                            .view()
+                                            .measures()
+                                            .refused()
+                                            .of("BUSY")
+                                    > 0
+                            || today.toCompletableFuture().isDone());
+            slow.setClockError(Duration.ZERO);
+
+            assertThat(join(today)).isAfter(END);
         }
     }
 }

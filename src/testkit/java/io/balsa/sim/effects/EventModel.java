@@ -11,8 +11,10 @@ import io.balsa.typed.protocol.ReaderReply.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** All events that the handlers have emitted, and what each reader has confirmed. */
 final class EventModel {
@@ -20,6 +22,10 @@ final class EventModel {
     private final List<Emitted> events = new ArrayList<>();
 
     private final Map<String, Long> confirmed = new HashMap<>();
+
+    /** The readers that have moved since they were added. For all others, 0 stands for the place where they began. */
+    private final Set<String> moved = new HashSet<>();
+
     private boolean hadReader;
 
     /** The events up to this position are gone. */
@@ -50,6 +56,7 @@ final class EventModel {
         } else if (command instanceof EffectRequest.Confirm confirm && confirmed.containsKey(confirm.reader())) {
             expected = move(confirm.reader(), Math.max(confirm.position(), confirmed.get(confirm.reader())));
         } else if (command instanceof EffectRequest.RemoveReader remove && confirmed.remove(remove.reader()) != null) {
+            moved.remove(remove.reader());
             expected = ReaderReply.of(Status.DONE, 0);
         }
         release();
@@ -57,12 +64,17 @@ final class EventModel {
     }
 
     private long after(String reader, long wanted) {
-        return wanted == EffectRequest.CONFIRMED ? confirmed.getOrDefault(reader, released) : wanted;
+        return wanted == EffectRequest.CONFIRMED || (wanted == 0 && !moved.contains(reader))
+                ? confirmed.getOrDefault(reader, released)
+                : wanted;
     }
 
     private ReaderReply move(String reader, long position) {
         ReaderReply reply = goingOnAfter(position);
         if (reply.status() == Status.DONE) {
+            if (position != confirmed.getOrDefault(reader, released)) {
+                moved.add(reader);
+            }
             confirmed.put(reader, position);
             hadReader = true;
         }

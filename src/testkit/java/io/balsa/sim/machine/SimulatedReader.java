@@ -94,7 +94,7 @@ final class SimulatedReader {
     }
 
     private void onRegistered(ReaderReply reply) {
-        if (handled == EffectRequest.CONFIRMED || (mayBeRemoved && !storesPosition)) {
+        if (handled == EffectRequest.CONFIRMED || (mayBeRemoved && !storesPosition) || mayBeNewAgain(handled)) {
             handled = Math.max(handled, reply.position());
         }
         if (storesPosition ? reply.position() != handled : reply.position() > handled) {
@@ -103,13 +103,18 @@ final class SimulatedReader {
         read(reply.position());
     }
 
+    /** A reader that is removed before its first event cannot be told from a new one, which may begin at any time. */
+    private boolean mayBeNewAgain(long after) {
+        return mayBeRemoved && after == 0;
+    }
+
     private void read(long after) {
         byte[] query = new EffectRequest.ReadEvents(name(), after, 0).encode();
         process.orElseThrow().await(machine, query, random, then(page -> onPage(after, page), () -> read(after)));
     }
 
     private void onPage(long after, ReaderReply page) {
-        long position = after;
+        long position = mayBeNewAgain(after) ? page.position() : after;
         for (ReaderReply.Part event : page.events()) {
             if (event.position() != ++position) {
                 throw new Violation(RULE, name() + " has got position " + event.position() + " for " + position);
