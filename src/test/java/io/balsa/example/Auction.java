@@ -23,7 +23,6 @@ public final class Auction extends TypedMachine<Auction.Lot> {
         return new Lot(Instant.EPOCH, 0);
     }
 
-    // begin dates
     @Override
     protected Handlers<Lot> handlers() {
         return newHandlers()
@@ -41,5 +40,4 @@ public final class Auction extends TypedMachine<Auction.Lot> {
         boolean wins = date.isBefore(lot.end) && bid.amount > lot.highest;
         return wins ? Effect.persist(new Lot(lot.end, bid.amount)).thenReply(true) : Effect.reply(false);
     }
-    // end dates
 }
