@@ -324,13 +324,13 @@ public final class EffectState implements KeptEffects {
     @Override
     public void onWaitingQuery(byte[] query, Duration wait) {
         if (summary.stashed > 0 && EffectRequest.decode(query).orElse(null) instanceof EffectRequest.ReadAnswer read) {
-            leases.renew(read.ticket().index(), wait, marks.stashed());
+            leases.renew(read.ticket().index(), wait, marks.leased());
         }
     }
 
     @Override
     public List<byte[]> findAbandoned(long term) {
-        return host.hasSixthLevel ? leases.search(marks.stashed(), term) : List.of();
+        return leases.search(marks.leased(), term);
     }
 
     @Override

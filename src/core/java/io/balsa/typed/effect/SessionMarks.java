@@ -19,6 +19,9 @@ final class SessionMarks {
     private final Set<Long> watched = new HashSet<>();
     private final Set<Long> stashed = new HashSet<>();
 
+    /** Those of the stashed commands that end with their client. */
+    private final Set<Long> leased = new HashSet<>();
+
     /** The number of marks of each session that has any. */
     private final Map<Long, Integer> counts = new HashMap<>();
 
@@ -28,19 +31,27 @@ final class SessionMarks {
 
         watched.clear();
         stashed.clear();
+        leased.clear();
         counts.clear();
-        pairs.iterate(KeyRange.withPrefix(Keys.of(Keys.SESSION))).forEachRemaining(mark -> set(mark.key(), true));
+        pairs.iterate(KeyRange.withPrefix(Keys.of(Keys.SESSION)))
+                .forEachRemaining(mark -> set(mark.key(), mark.value()));
     }
 
     void follow(CountedPairs.Change change) {
         if (change.key()[0] == Keys.SESSION) {
-            set(change.key(), change.after() != null);
+            set(change.key(), change.after());
         }
     }
 
-    private void set(byte[] key, boolean present) {
+    private void set(byte[] key, byte[] value) {
+        boolean present = value != null;
         long session = Keys.firstNumber(key);
         long index = Keys.lastNumber(key);
+        if (present && value.length > 0) {
+            leased.add(index);
+        } else {
+            leased.remove(index);
+        }
         Set<Long> marks = index == 0 ? watched : stashed;
         long mark = index == 0 ? session : index;
 
@@ -61,8 +72,8 @@ final class SessionMarks {
         return watched.contains(session);
     }
 
-    Set<Long> stashed() {
-        return Collections.unmodifiableSet(stashed);
+    Set<Long> leased() {
+        return Collections.unmodifiableSet(leased);
     }
 
     boolean isStashed(long index) {

@@ -42,9 +42,15 @@ final class Stash {
     /** In a value of the kind {@code ANSWER}: the time of the ticket, the expiry, and then the reply. */
     static final int REPLY_AT = 2 * Long.BYTES;
 
+    /**
+     * The value beside the session of a command that {@link WaiterLeases} may end. One that was stashed below format
+     * level 6 lacks it, and waits for as long as its session, as it was promised then.
+     */
+    private static final byte[] LEASED = {1};
+
     private final SortedPairs.Mutable pairs;
     private final EffectSummary summary;
-    private final boolean marksAnswers;
+    private final boolean hasSixthLevel;
 
     /**
      * A stashed command.
@@ -80,9 +86,8 @@ final class Stash {
         }
     }
 
-    /** @param marksAnswers whether the format level knows {@link CutShort} */
-    Stash(SortedPairs.Mutable pairs, EffectSummary summary, boolean marksAnswers) {
-        this.marksAnswers = marksAnswers;
+    Stash(SortedPairs.Mutable pairs, EffectSummary summary, boolean hasSixthLevel) {
+        this.hasSixthLevel = hasSixthLevel;
         this.pairs = pairs;
         this.summary = summary;
     }
@@ -125,13 +130,13 @@ final class Stash {
                 Keys.bytesOf(wait.key()),
                 command,
                 wait.longestWait() > LONGEST_WAIT ? marked(CutShort.LONGEST_WAIT, otherwise) : otherwise);
-        add(waiter);
+        add(waiter, hasSixthLevel ? LEASED : Keys.NO_VALUE);
         return waiter.reply();
     }
 
     /** A client of 1.1.0 cannot read a mark. So the reply is kept as an answer, which it fetches without the mark. */
     private byte[] overflow(Ticket ticket, byte[] reply) {
-        if (!marksAnswers || summary.overflowBytes >= MOST_OVERFLOW_BYTES) {
+        if (!hasSixthLevel || summary.overflowBytes >= MOST_OVERFLOW_BYTES) {
             return CutShort.unmarked(reply);
         }
         keepAnswer(ticket, reply, ticket.time());
@@ -139,7 +144,7 @@ final class Stash {
     }
 
     private byte[] marked(CutShort reason, byte[] reply) {
-        return marksAnswers ? reason.mark(reply) : reply;
+        return hasSixthLevel ? reason.mark(reply) : reply;
     }
 
     /** Makes room by dropping the oldest answers that their clients have got. */
@@ -150,8 +155,8 @@ final class Stash {
         }
     }
 
-    private void add(Waiter waiter) {
-        write(waiter, waiter.encode(), Keys.NO_VALUE);
+    private void add(Waiter waiter, byte[] lease) {
+        write(waiter, waiter.encode(), Keys.NO_VALUE, lease);
         summary.stashed++;
         expireAt(waiter.until(), waiter.ticket().index());
     }
@@ -162,22 +167,24 @@ final class Stash {
                 .map(reason -> reason.mark(reply))
                 .orElse(reply);
         if (!Arrays.equals(key, waiter.key()) || !Arrays.equals(otherwise, waiter.otherwise())) {
+            byte[] lease = pairs.find(
+                    Keys.of(Keys.SESSION, waiter.session(), waiter.ticket().index()));
             remove(waiter);
-            add(new Waiter(waiter.ticket(), waiter.session(), waiter.until(), key, waiter.command(), otherwise));
+            add(new Waiter(waiter.ticket(), waiter.session(), waiter.until(), key, waiter.command(), otherwise), lease);
         }
     }
 
     private void remove(Waiter waiter) {
-        write(waiter, null, null);
+        write(waiter, null, null, null);
         summary.stashed--;
         cancelExpiry(waiter.until(), waiter.ticket().index());
     }
 
-    private void write(Waiter waiter, byte[] value, byte[] mark) {
+    private void write(Waiter waiter, byte[] value, byte[] mark, byte[] lease) {
         long index = waiter.ticket().index();
         pairs.exchange(Keys.of(Keys.COMMAND, index), value);
         pairs.exchange(KeyRange.join(Keys.of(Keys.QUEUE, waiter.key()), Keys.bytesOf(index)), mark);
-        pairs.exchange(Keys.of(Keys.SESSION, waiter.session(), index), mark);
+        pairs.exchange(Keys.of(Keys.SESSION, waiter.session(), index), lease);
     }
 
     /** Returns the oldest command under a key. */

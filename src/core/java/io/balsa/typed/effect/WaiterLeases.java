@@ -28,7 +28,7 @@ final class WaiterLeases {
     private long searches;
     private long lastTerm;
 
-    /** @param stashed the indexes of all commands that wait */
+    /** @param stashed the indexes of all commands that need a lease */
     void renew(long index, Duration wait, Set<Long> stashed) {
         if (stashed.contains(index)) {
             leases.merge(index, searches + wait.toSeconds() + GRACE, Math::max);

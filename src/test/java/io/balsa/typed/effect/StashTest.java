@@ -223,6 +223,19 @@ final class StashTest {
     }
 
     @Test
+    void aCommandThatAnOlderReleaseHasStashedNeedsNoClient() {
+        replica.atLevel(FormatLevel.FIFTH);
+        replica.stash(0, "take q 600000");
+        replica.atLevel(FormatLevel.SIXTH);
+        Ticket newer = replica.stash(0, "take q 600000");
+        replica.restart(1);
+        IntStream.range(0, 20).forEach(second -> replica.effects().findAbandoned(1));
+
+        assertThat(replica.effects().findAbandoned(1))
+                .containsExactly(new EffectRequest.Abandon(List.of(newer.index())).encode());
+    }
+
+    @Test
     void aLeaderThatIsElectedAgainGivesTheClientsTimeToFindIt() {
         replica.stash(0, "take q 600000");
 
