@@ -49,6 +49,12 @@ public interface Engine extends AutoCloseable {
          */
         Engine open(Disk disk, String folder, long memoryBytes) throws StorageFullException;
 
+        /**
+         * Lets all engines that this provider opens from now on share so much memory. What each is opened with then
+         * only sets the size of its write buffers.
+         */
+        default void shareMemory(long memoryBytes) {}
+
         /** Returns the provider on the class path, which is looked for at its first use. */
         static Provider onClassPath() {
             return new InstalledEngine();

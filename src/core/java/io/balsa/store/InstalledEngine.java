@@ -9,6 +9,7 @@ import java.util.ServiceLoader;
 /** The {@link Engine.Provider} on the class path. A node without state on disk never looks for it. */
 final class InstalledEngine implements Engine.Provider {
     private Optional<Engine.Provider> found = Optional.empty();
+    private volatile long sharedBytes;
 
     private synchronized Engine.Provider provider() {
         found = found.or(() -> ServiceLoader.load(Engine.Provider.class, Engine.class.getClassLoader())
@@ -31,6 +32,14 @@ final class InstalledEngine implements Engine.Provider {
 
     @Override
     public Engine open(Disk disk, String folder, long memoryBytes) throws StorageFullException {
+        if (sharedBytes > 0) {
+            provider().shareMemory(sharedBytes);
+        }
         return provider().open(disk, folder, memoryBytes);
+    }
+
+    @Override
+    public void shareMemory(long memoryBytes) {
+        sharedBytes = memoryBytes;
     }
 }

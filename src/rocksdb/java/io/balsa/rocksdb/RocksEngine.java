@@ -54,16 +54,17 @@ final class RocksEngine implements Engine {
         T run() throws RocksDBException, IOException;
     }
 
-    private RocksEngine(Disk disk, String folder, long memoryBytes) {
+    private RocksEngine(Disk disk, String folder, long memoryBytes, RocksMemory memory) {
         this.disk = disk;
         this.folder = folder;
         this.path = disk.path().orElseThrow().resolve(folder);
-        this.options = new RocksOptions(memoryBytes);
+        this.options = new RocksOptions(memoryBytes, memory);
         this.failures = new Failures(disk, folder);
     }
 
-    static RocksEngine open(Disk disk, String folder, long memoryBytes) throws StorageFullException {
-        RocksEngine engine = new RocksEngine(disk, folder, memoryBytes);
+    static RocksEngine open(Disk disk, String folder, long memoryBytes, RocksMemory memory)
+            throws StorageFullException {
+        RocksEngine engine = new RocksEngine(disk, folder, memoryBytes, memory);
         try {
             Files.createDirectories(engine.path, OwnerOnly.folder());
             engine.database = RocksDB.open(engine.options.database(), engine.path.toString());

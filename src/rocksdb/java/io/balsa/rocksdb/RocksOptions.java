@@ -11,12 +11,10 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.TablePropertiesCollectorFactory;
-import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
 /** The options of RocksDB for one amount of memory, with the native objects that they name. */
@@ -29,8 +27,7 @@ final class RocksOptions implements AutoCloseable {
     /** A scan passes this many removed keys in some milliseconds. Fewer are not worth a compaction. */
     private static final int MANY_REMOVALS = 32_768;
 
-    private final LRUCache cache;
-    private final WriteBufferManager buffers;
+    private final RocksMemory memory;
     private final BloomFilter filter = new BloomFilter(10);
 
     /** Has a table compacted that is half removed keys somewhere, even if no more writes push it down. */
@@ -45,17 +42,14 @@ final class RocksOptions implements AutoCloseable {
     private final WriteOptions writingAtOnce = new WriteOptions(writing).setNoSlowdown(true);
     private final long memoryBytes;
 
-    /** The write buffers, the indexes and the filters all count towards the one cache. */
-    RocksOptions(long memoryBytes) {
+    /** @param memoryBytes its part of the memory */
+    RocksOptions(long memoryBytes, RocksMemory memory) {
         this.memoryBytes = memoryBytes;
         long buffer = Math.min(memoryBytes / 8, 128 * MIB);
-        this.cache = new LRUCache(memoryBytes, 4, false, 0.5);
-        this.buffers = new WriteBufferManager(4 * buffer, cache);
+        this.memory = memory;
         this.database = withFileChecksums()
                 .setCreateIfMissing(true)
-                .setTableFormatConfig(tables())
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setWriteBufferManager(buffers)
                 .setWriteBufferSize(buffer)
                 .setMaxWriteBufferNumber(3)
                 .setMemtableWholeKeyFiltering(true) // each put reads the old value, which is seldom in a write buffer
@@ -73,6 +67,7 @@ final class RocksOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)
                 .setKeepLogFileNum(2);
+        memory.acquire(database, tables());
         database.setTablePropertiesCollectorFactory(List.of(removals));
     }
 
@@ -90,7 +85,6 @@ final class RocksOptions implements AutoCloseable {
     private BlockBasedTableConfig tables() {
         return new BlockBasedTableConfig()
                 .setFormatVersion(TABLE_FORMAT)
-                .setBlockCache(cache)
                 .setBlockSize(8 << 10)
                 .setFilterPolicy(filter)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
@@ -128,12 +122,15 @@ final class RocksOptions implements AutoCloseable {
     }
 
     long usedMemory() {
-        return cache.getUsage();
+        return memory.usedByEach();
     }
 
     @Override
     public void close() {
-        List.of(writing, writingAtOnce, database, removals, filter, buffers, cache)
-                .forEach(AbstractNativeReference::close);
+        if (!database.isOwningHandle()) {
+            return;
+        }
+        List.of(writing, writingAtOnce, database, removals, filter).forEach(AbstractNativeReference::close);
+        memory.release();
     }
 }

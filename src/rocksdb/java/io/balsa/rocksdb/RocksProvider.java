@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Opens RocksDB in a data folder. A node finds this class as a service. */
 @InternalApi
@@ -19,6 +20,8 @@ public final class RocksProvider implements Engine.Provider {
 
     /** An empty file and its link. They have no folder of their own, for which a quota might have no block left. */
     private static final List<String> TRIAL = List.of("store/trial-file", "store/trial-link");
+
+    private volatile Optional<RocksMemory> shared = Optional.empty();
 
     /** For the service loader. */
     public RocksProvider() {}
@@ -67,11 +70,16 @@ public final class RocksProvider implements Engine.Provider {
     public Engine open(Disk disk, String folder, long memoryBytes) throws StorageFullException {
         Library.load(pathOf(disk).resolve(LIBRARY));
         try {
-            return RocksEngine.open(disk, folder, memoryBytes);
+            return RocksEngine.open(disk, folder, memoryBytes, shared.orElseGet(() -> new RocksMemory(memoryBytes)));
         } catch (CorruptionException rejected) {
             Library.requireCurrent(Library.version(), rejected);
             throw rejected;
         }
+    }
+
+    @Override
+    public synchronized void shareMemory(long memoryBytes) {
+        shared = shared.or(() -> Optional.of(new RocksMemory(memoryBytes)));
     }
 
     private static Path pathOf(Disk disk) {

@@ -9,6 +9,7 @@ import io.balsa.store.Engine;
 import io.balsa.store.EngineContract;
 import io.balsa.store.Pairs;
 import io.balsa.store.StoreView;
+import io.balsa.store.StoreView.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -121,5 +122,20 @@ final class RocksEngineTest extends EngineContract {
                 .map(name -> engineFolder + "/" + name)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void theEnginesOfANodeShareOneCacheThatOutlivesEachOfThem() throws IOException {
+        Engine.Provider shared = Engine.Provider.onClassPath();
+        shared.shareMemory(64 << 20);
+        try (Engine idle = shared.open(disk(), "idle", 16 << 20)) {
+            long alone = idle.stats().memoryBytes();
+            try (Engine busy = shared.open(disk(), "busy", 16 << 20)) {
+                busy.write(List.of(new Entry(new byte[1], new byte[1_500_000])).iterator());
+
+                assertThat(idle.stats().memoryBytes()).isGreaterThan(alone + 500_000);
+            }
+            assertThat(idle.stats().memoryBytes()).isPositive();
+        }
     }
 }
