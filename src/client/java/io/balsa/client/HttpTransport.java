@@ -89,7 +89,8 @@ final class HttpTransport implements Transport {
     static Connection open(HttpClientSettings settings, Target target) {
         RequestQueue requestQueue = new RequestQueue(settings.client(), System::nanoTime);
         return ConnectionRuntime.owning(
-                new HttpTransport(settings, target, requestQueue, TunnelEnvironment.REAL), requestQueue);
+                new HttpTransport(settings, target, requestQueue, TunnelEnvironment.REAL.sharingConnections()),
+                requestQueue);
     }
 
     @Override

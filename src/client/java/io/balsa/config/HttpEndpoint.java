@@ -23,7 +23,7 @@ public record HttpEndpoint(boolean secure, String host, int port, String prefix,
         this(secure, host, port, prefix, "");
     }
 
-    HttpEndpoint forShard(String group) {
+    public HttpEndpoint forShard(String group) {
         return new HttpEndpoint(secure, host, port, prefix, group);
     }
 

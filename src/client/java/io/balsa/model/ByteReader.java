@@ -180,4 +180,9 @@ public final class ByteReader<E extends Exception> {
         }
         return in;
     }
+
+    /** Whether a field follows that an earlier version does not write. */
+    public boolean hasMore() {
+        return in.hasRemaining();
+    }
 }

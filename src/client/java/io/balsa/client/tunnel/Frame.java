@@ -44,8 +44,27 @@ public sealed interface Frame {
      * another one as soon as it does.
      *
      * @param address the node's own full address
+     * @param hasChannels whether the node knows {@link OpenChannel}
      */
-    record State(long id, Target target, String address, boolean hasLeader) implements Frame {}
+    record State(long id, Target target, String address, boolean hasLeader, boolean hasChannels) implements Frame {
+        /** The state of a node before 1.2.0. */
+        public State(long id, Target target, String address, boolean hasLeader) {
+            this(id, target, address, hasLeader, false);
+        }
+    }
+
+    /**
+     * Opens a channel, which is like another tunnel within this one, and replaces any channel to the same group. The
+     * node greets on it. Channel 0 leads to the group of the handshake.
+     *
+     * @param shard empty for the main group
+     */
+    record OpenChannel(long id, String shard) implements Frame {}
+
+    record CloseChannel(long id) implements Frame {}
+
+    /** Says that the next frame belongs to this channel, and not to channel 0. */
+    record OnChannel(long id) implements Frame {}
 
     /**
      * The leader's reply.

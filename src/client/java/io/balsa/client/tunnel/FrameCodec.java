@@ -36,6 +36,11 @@ final class FrameCodec {
     private static final int SUBSCRIBE = 7;
     private static final int PROCESSED = 8;
     private static final int UNSUBSCRIBE = 9;
+    private static final int OPEN_CHANNEL = 10;
+    private static final int CLOSE_CHANNEL = 11;
+
+    // From both.
+    private static final int ON_CHANNEL = 12;
 
     // From the node.
     private static final int STATE = 64;
@@ -86,6 +91,9 @@ final class FrameCodec {
         } else if (frame instanceof Frame.State state) {
             out.text(state.target().cluster()).text(state.target().group()).text(state.address());
             out.flag(state.hasLeader());
+            if (state.hasChannels()) {
+                out.flag(true);
+            }
             return STATE;
         } else if (frame instanceof Frame.AtWork) {
             return AT_WORK;
@@ -108,7 +116,17 @@ final class FrameCodec {
             out.number(subscribe.from());
             return SUBSCRIBE;
         }
-        return frame instanceof Frame.Unsubscribe ? UNSUBSCRIBE : 0;
+        return frame instanceof Frame.Unsubscribe ? UNSUBSCRIBE : writeOfChannel(frame, out);
+    }
+
+    private static int writeOfChannel(Frame frame, ByteWriter out) {
+        if (frame instanceof Frame.OpenChannel open) {
+            out.text(open.shard());
+            return OPEN_CHANNEL;
+        } else if (frame instanceof Frame.CloseChannel) {
+            return CLOSE_CHANNEL;
+        }
+        return frame instanceof Frame.OnChannel ? ON_CHANNEL : 0;
     }
 
     private static int write(Request request, ByteWriter out) {
@@ -163,6 +181,9 @@ final class FrameCodec {
             case SUBSCRIBE -> new Frame.Subscribe(id, in.number());
             case PROCESSED -> new Frame.Processed(id, in.number());
             case UNSUBSCRIBE -> new Frame.Unsubscribe(id);
+            case OPEN_CHANNEL -> new Frame.OpenChannel(id, in.text());
+            case CLOSE_CHANNEL -> new Frame.CloseChannel(id);
+            case ON_CHANNEL -> new Frame.OnChannel(id);
             default -> new Frame.Unknown(id);
         };
     }
@@ -170,7 +191,9 @@ final class FrameCodec {
     /** Reads the fields of a frame from a node. Throws a runtime exception when they are malformed. */
     static Frame readOfNode(int type, long id, ByteReader<RuntimeException> in) {
         return switch (type) {
-            case STATE -> new Frame.State(id, new Target(in.text(), in.text()), in.text(), in.flag());
+            case STATE ->
+                new Frame.State(id, new Target(in.text(), in.text()), in.text(), in.flag(), in.hasMore() && in.flag());
+            case ON_CHANNEL -> new Frame.OnChannel(id);
             case SUBMITTED -> new Frame.Replied(id, in.flag(), submitted(id, in));
             case QUERIED -> new Frame.Replied(id, in.flag(), queried(id, in));
             case SESSION_OPENED ->

@@ -102,7 +102,7 @@ final class NodeSearch {
                 settings.credentials(),
                 listener,
                 host -> HostAddresses.choose(names.of(host), firstAddress, round));
-        next++;
+        next += socket.isBorrowed() ? 0 : 1;
         tried++;
         due = now + (HEAD_START << (attempts.size() + givenUp));
         attempts.add(socket);
@@ -155,6 +155,7 @@ final class NodeSearch {
             refused = refusal().isPresent() ? Math.min(refused + 1, MOST_REFUSED) : 0;
             attempts.forEach(TunnelSocket::close);
             attempts.clear();
+            environment.endSearch(listener);
             failures.clear();
             tried = 0;
             givenUp = 0;

@@ -41,4 +41,12 @@ public class TunnelEnvironment {
             TunnelSocket.LookUp<HostAddresses> choice) {
         return new TcpTunnelSocket(endpoint, credentials, listener, choice);
     }
+
+    /** Says that the search of this listener has ended. */
+    void endSearch(TunnelSocket.Listener listener) {}
+
+    /** Returns the same for one client, whose groups then share their connections. */
+    public TunnelEnvironment sharingConnections() {
+        return new SharedConnections(this);
+    }
 }

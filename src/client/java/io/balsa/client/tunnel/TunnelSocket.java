@@ -15,7 +15,7 @@ public abstract class TunnelSocket {
         /** Receives the frames of one read. */
         void onFrames(TunnelSocket socket, List<Frame> frames);
 
-        /** Reports that the socket has ended. It is called exactly once, also after {@link #close}. */
+        /** Reports that the socket has ended. It is called at most once, perhaps even after {@link #close}. */
         void onEnd(TunnelSocket socket, Throwable reason);
 
         /** Runs on the writer thread after {@link #requestWork}. The frames that it sends are written at once. */
@@ -53,4 +53,9 @@ public abstract class TunnelSocket {
 
     /** Completes when both threads are about to end. */
     abstract CompletionStage<Void> ended();
+
+    /** Whether it uses the connection of another group, and so has not tried the endpoint that it was made for. */
+    boolean isBorrowed() {
+        return false;
+    }
 }
