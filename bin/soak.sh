@@ -82,6 +82,7 @@ seeds() {
     longer EffectSeedsTest simulation.seeds=500
     longer DeadlineSeedsTest sim.deadlines=500
     longer ShardSeedsTest sim.shards=500
+    longer SharedQuotaTest sim.quotas=100
     longer HttpClientSeedsTest sim.http.seeds=20000
     step schedules bin/schedules.sh --seeds 3000
 }
@@ -100,6 +101,8 @@ rounds() {
     longer LinearizableIT balsa.linear.rounds=100
     longer MembershipIT balsa.member.rounds=100
     longer ShardGrowthIT balsa.growth.rounds=12
+    longer SetStoreIT balsa.set.seeds=100
+    longer SetCostIT balsa.set.keys=1000000
     longer TransferIT balsa.transfer.rounds=200
     longer OverwriteIT balsa.overwrites=2000000
     longer LargeSnapshotIT balsa.snapshot.mib=1024

@@ -169,7 +169,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The state of group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }} has reached 80 % of its quota"
-          description: "Delete what is not needed, or raise the quota, before writes are refused."
+          description: "Delete what is not needed, or raise the quota, before writes are refused. With shards, all groups of a node count."
       - alert: BalsaSnapshotRefused
         expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="snapshot-refused"}) == 1
         for: 1m

@@ -89,7 +89,7 @@ tests:
           - exp_labels: {severity: warning, job: balsa, cluster: a, group: main}
             exp_annotations:
               summary: 'The state of group main of cluster a has reached 80 % of its quota'
-              description: 'Delete what is not needed, or raise the quota, before writes are refused.'
+              description: 'Delete what is not needed, or raise the quota, before writes are refused. With shards, all groups of a node count.'
       - {eval_time: 18m, alertname: BalsaQuotaNearlyFull, exp_alerts: []}
       - eval_time: 18m
         alertname: BalsaQuotaExceeded

@@ -155,8 +155,12 @@ public final class Raft implements BalsaClient, AutoCloseable {
 
     /** Starts a node of a test, whose wall clock shows these milliseconds since 1970. */
     @InternalApi
-    public static Raft startWithClock(Config config, StateMachine machine, LongSupplier wallMillis) {
-        return start(NodeConfig.of(config), machine, Optional.empty(), Map.of(), wallMillis);
+    public static Raft startWithClock(
+            Config config,
+            StateMachine machine,
+            Map<String, Supplier<? extends StateMachine>> shards,
+            LongSupplier wallMillis) {
+        return start(NodeConfig.of(config), machine, Optional.empty(), shards, wallMillis);
     }
 
     private static CompletableFuture<Connection> connect(

@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.PeerAddress;
+import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.threads.Waits;
@@ -145,6 +146,17 @@ public final class Admin {
             throw new IllegalArgumentException("name at least one member to drain");
         }
         return move(List.of(ids), List.of(), wait);
+    }
+
+    /**
+     * Removes a set of shards, and deletes its folders on all nodes. Its name cannot be used again.
+     *
+     * @param acceptDataLoss if false, only an empty key-value store is removed, and any other set is refused
+     */
+    public CompletionStage<Void> removeSet(String set, boolean acceptDataLoss) {
+        AdminQuestion.RemoveShards question =
+                new AdminQuestion.RemoveShards(ShardSet.checkName(set), acceptDataLoss, false);
+        return begin(() -> administration.shards().remove(question).thenAccept(removed -> {}));
     }
 
     /** Returns the implementation, for the verbs and the routes. */

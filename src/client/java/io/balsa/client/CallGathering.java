@@ -2,8 +2,10 @@ package io.balsa.client;
 
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 
 /**
@@ -18,6 +20,8 @@ final class CallGathering {
 
     private final Duration longest;
     private final Runnable wakeClient;
+    private final List<CallGathering> followers = new CopyOnWriteArrayList<>();
+    private volatile CallGathering followed = this;
     private volatile boolean underWay;
     private Future<?> limit = CompletableFuture.completedFuture(null);
 
@@ -29,8 +33,16 @@ final class CallGathering {
         this.wakeClient = wakeClient;
     }
 
+    /**
+     * Also holds the calls back during another gathering. The callbacks of a set all run on the main group's thread.
+     */
+    void follow(CallGathering other) {
+        other.followers.add(this);
+        followed = other;
+    }
+
     boolean isUnderWay() {
-        return underWay;
+        return underWay || followed.underWay;
     }
 
     /**
@@ -39,7 +51,7 @@ final class CallGathering {
      */
     boolean letsClientWait(long now) {
         long since = waitsSince.orElse(now);
-        boolean waits = underWay && now - since < longest.toNanos();
+        boolean waits = isUnderWay() && now - since < longest.toNanos();
         waitsSince = waits ? OptionalLong.of(since) : OptionalLong.empty();
         return waits;
     }
@@ -54,6 +66,7 @@ final class CallGathering {
     void end() {
         if (stop()) {
             wakeClient.run();
+            followers.forEach(follower -> follower.wakeClient.run());
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -44,6 +45,7 @@ public final class ConnectionRuntime {
     private final ShardConnections shards;
     private final Connection connection;
     private final Connection direct;
+    private final Map<String, PerShard<Connection>> sets = new ConcurrentHashMap<>();
     private final NamedMachineCheck namedMachines = new NamedMachineCheck();
 
     private ConnectionRuntime(
@@ -153,6 +155,15 @@ public final class ConnectionRuntime {
                 .thenApply(all -> shared.isEmpty() ? all : all.through(this::withOwnLifetime)));
     }
 
+    /**
+     * Returns the connections to the shards of a set, whose stages complete on the same thread as those of this one.
+     */
+    public CompletionStage<PerShard<Connection>> connectionsOf(String set) {
+        return shards(set)
+                .thenApply(found -> sets.computeIfAbsent(set, first -> found.connections()
+                        .map(shard -> shard.runtime().newConnection(shared, callbacks))));
+    }
+
     private Connection withOwnLifetime(Connection shard) {
         return shard.runtime().newConnection(shared, shard.runtime().callbacks);
     }
@@ -164,6 +175,7 @@ public final class ConnectionRuntime {
         RequestQueue queue =
                 new RequestQueue(ShardConnections.dividedBy(requestQueue.settings(), set.count()), System::nanoTime);
         queue.setTarget(shard);
+        queue.gathering().follow(requestQueue.gathering());
         ConnectionRuntime child =
                 borrowing(transport.forShard(shard, queue), queue).runtime();
         child.transport.ended().thenRun(child::endRequests);

@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.InternalApi;
-import io.balsa.config.ClientSettings;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
@@ -49,6 +48,7 @@ public final class KeptSession implements AutoCloseable {
     private final long lifetime;
     private final long renewAfter;
     private final SessionCommands commands;
+    private final ShardSessions inShards;
     private final CompletableFuture<String> ended = new CompletableFuture<>();
     private final Consumer<String> onClientClosed = this::end;
 
@@ -73,12 +73,15 @@ public final class KeptSession implements AutoCloseable {
         default void cancelAll() {}
     }
 
-    private KeptSession(Connection connection, Timers timers, long id, long lifetime, long renewAfter, long openedAt) {
+    private KeptSession(
+            Connection connection, Timers timers, long id, Duration granted, Duration interval, long openedAt) {
         this.connection = connection;
         this.timers = timers;
         this.id = id;
-        this.lifetime = lifetime;
-        this.renewAfter = renewAfter;
+        this.lifetime =
+                connection.runtime().requestQueue().settings().certain(granted).toNanos();
+        this.renewAfter = Math.min(lifetime / 3, TimeUnit.NANOSECONDS.convert(interval));
+        this.inShards = new ShardSessions(this, granted);
         this.renewedAt = openedAt;
         this.commands = new SessionCommands(this, connection.runtime().transport(), timers);
     }
@@ -123,13 +126,8 @@ public final class KeptSession implements AutoCloseable {
                 .direct()
                 .openSession(timeToLive)
                 .thenApply(opened -> {
-                    ClientSettings settings =
-                            connection.runtime().requestQueue().settings();
-                    long lifetime =
-                            settings.certain(granted(timeToLive, opened)).toNanos();
-                    long renewAfter = Math.min(lifetime / 3, TimeUnit.NANOSECONDS.convert(interval));
-                    KeptSession session =
-                            new KeptSession(connection, timers, opened.session(), lifetime, renewAfter, openedAt);
+                    KeptSession session = new KeptSession(
+                            connection, timers, opened.session(), granted(timeToLive, opened), interval, openedAt);
                     connection.runtime().pending().addListener(session.onClientClosed);
                     session.scheduleRenewal();
                     session.scheduleLoss();
@@ -157,7 +155,13 @@ public final class KeptSession implements AutoCloseable {
 
     /** Returns whether the session is certainly still open. */
     public synchronized boolean isAlive() {
-        return reason.isEmpty() && timers.nanos() - renewedAt < lifetime;
+        return reason.isEmpty() && timers.nanos() - renewedAt < lifetime && inShards.areAlive();
+    }
+
+    /** Returns the session that stands for this one in a shard. It is opened at its first use. */
+    @InternalApi
+    public Deferred<KeptSession> in(Connection shard) {
+        return inShards.in(shard);
     }
 
     /** Returns how long an answer keeps the session alive for this process, from the sending of its command. */
@@ -285,7 +289,15 @@ public final class KeptSession implements AutoCloseable {
     /** Ends the session in the cluster after {@link #abandon}, which gives what it held to others. */
     @InternalApi
     public CompletionStage<Long> closeInCluster() {
-        return SessionClosing.begin(connection, id);
+        return SessionClosing.begin(connection, id).thenCombine(inShards.closeInCluster(), (own, others) -> own);
+    }
+
+    /** Does {@link #closeInCluster()} for several sessions at once. */
+    @InternalApi
+    public static CompletableFuture<Void> closeInCluster(List<KeptSession> sessions) {
+        return CompletableFuture.allOf(sessions.stream()
+                .map(one -> one.closeInCluster().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /**

@@ -24,7 +24,7 @@ record RefusedChange(GroupAnswers before, Members wanted) {
                 .map(reason -> refused(
                         reason,
                         why == Refusal.SENSELESS
-                                ? "see shards.md"
+                                ? "see shards-operations.md"
                                 : "client.sh diagnose shows the versions and alarms of the nodes"))
                 .orElseGet(() -> failure(why));
         return new AdminQuestion.ChangeMembers(wanted).mayBeMadeInPart(why)

@@ -3,8 +3,11 @@ package io.balsa.client;
 import io.balsa.InternalApi;
 import io.balsa.client.AdminFailure.Kind;
 import io.balsa.client.ReplicaAdmin.Deadline;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.ShardSet;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.MoveShards;
+import io.balsa.protocol.AdminQuestion.RemoveShards;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.protocol.reply.AdminReply.ShardList;
@@ -34,24 +37,31 @@ public record ShardAdmin(GroupAccess main) {
 
     /** Returns the plan when it is committed, or at once for a dry run. */
     public CompletionStage<ShardList> plan(MoveShards question) {
+        return commit(question, new MoveShards(question.drain(), question.include(), true));
+    }
+
+    /** Returns the shards of the set when its removal is committed, or at once for a dry run; none if it was gone. */
+    public CompletionStage<ShardList> remove(RemoveShards question) {
+        return commit(question, new RemoveShards(question.set(), question.withData(), true));
+    }
+
+    private CompletionStage<ShardList> commit(AdminQuestion question, AdminQuestion dryRun) {
         return propose(question)
-                .thenCompose(plan -> plan.changed() && !question.dryRun()
-                        ? confirm(question).thenApply(same -> plan)
+                .thenCompose(plan -> plan.changed() && !question.equals(dryRun)
+                        ? confirm(dryRun).thenApply(same -> plan)
                         : CompletableFuture.completedFuture(plan));
     }
 
     /** A leader plans only when its log is committed, so a second plan without a change proves the first. */
-    private CompletionStage<Void> confirm(MoveShards question) {
-        return unknown("the plan is not confirmed")
-                .unlessDone(propose(new MoveShards(question.drain(), question.include(), true)))
-                .thenAccept(again -> {
-                    if (again.changed()) {
-                        throw unknown("the plan was lost with its leader, or the members have changed");
-                    }
-                });
+    private CompletionStage<Void> confirm(AdminQuestion dryRun) {
+        return unknown("the plan is not confirmed").unlessDone(propose(dryRun)).thenAccept(again -> {
+            if (again.changed()) {
+                throw unknown("the plan was lost with its leader, or the members have changed");
+            }
+        });
     }
 
-    private CompletionStage<ShardList> propose(MoveShards question) {
+    private CompletionStage<ShardList> propose(AdminQuestion question) {
         return main.repeat(() -> ask(question), reply -> reply.refusal()
                         .map(Begun.Refusal.REFUSED::equals)
                         .orElse(true))
@@ -59,7 +69,11 @@ public record ShardAdmin(GroupAccess main) {
                     if (!(answer instanceof Begun refused)) {
                         return (ShardList) answer;
                     } else if (refused.refusal().equals(Optional.of(Begun.Refusal.REFUSED))) {
-                        throw new AdminFailure(Kind.REFUSED, refused.reason(), "nothing was moved; see shards.md");
+                        throw new AdminFailure(
+                                Kind.REFUSED,
+                                refused.reason(),
+                                (question instanceof MoveShards ? "nothing was moved" : "nothing was removed")
+                                        + "; see shards-operations.md");
                     }
                     throw AdminFailure.unavailable(
                             refused.reason().isEmpty()
@@ -68,10 +82,17 @@ public record ShardAdmin(GroupAccess main) {
                 });
     }
 
-    private CompletionStage<AdminReply> ask(MoveShards question) {
+    private CompletionStage<AdminReply> ask(AdminQuestion question) {
         return main.awaitLeader().thenCompose(answers -> {
             String leader = answers.leaderAddress();
-            withShards(answers);
+            if (question instanceof MoveShards) {
+                withShards(answers);
+            } else if (answers.newest()
+                    .formats()
+                    .filter(levels -> levels.cluster() >= FormatLevel.SIXTH)
+                    .isEmpty()) {
+                throw new AdminFailure(Kind.REFUSED, "removing a set needs format level 6", "upgrade all nodes first");
+            }
             return unknown("the leader has not confirmed the plan in time")
                     .unlessAnswered(main.nodes().ask(leader, question, AdminReply.class));
         });

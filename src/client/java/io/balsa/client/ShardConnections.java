@@ -41,7 +41,7 @@ final class ShardConnections {
             }
             if (System.nanoTime() - deadline >= 0) {
                 throw new UnavailableException("the cluster has no set of shards \"" + name
-                        + "\". If all nodes declare it, the leader's log says why it is not placed yet");
+                        + "\". If all nodes declare it, client.sh diagnose says why it is not placed yet");
             }
             return TimerThread.pause(PAUSE).thenCompose(later -> open(parent, name, deadline));
         });

@@ -6,6 +6,7 @@ import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.ShardList;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.threads.Waits;
 import java.time.Duration;
@@ -34,8 +35,12 @@ public record ShardVisitor(GroupAccess main, GroupAnswers answers) {
     /** A tool may visit a hundred shards in turn, so it hardly waits for a node that no other hears. */
     private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(4));
 
-    /** @param addresses of its nodes and its leader, by their ids. Their answers name any others */
-    public record Shard(ShardSet set, ShardStatus status, SortedMap<String, String> addresses, GroupAccess access) {
+    /**
+     * @param replicas how many it should have
+     * @param addresses of its nodes and its leader, by their ids. Their answers name any others
+     */
+    public record Shard(
+            int replicas, ShardSet set, ShardStatus status, SortedMap<String, String> addresses, GroupAccess access) {
         public String group() {
             return status.group();
         }
@@ -119,6 +124,15 @@ public record ShardVisitor(GroupAccess main, GroupAnswers answers) {
         Supplier<CompletionStage<Map<String, Status>>> survey = () -> addresses.isEmpty()
                 ? CompletableFuture.failedFuture(new UnavailableException("none of its nodes is a member"))
                 : Survey.take(nodes::status, addresses.values(), TIMEOUTS);
-        return new Shard(set, status, addresses, new GroupAccess(nodes, survey, main.timeout()));
+        return new Shard(
+                replicasOf(set, status), set, status, addresses, new GroupAccess(nodes, survey, main.timeout()));
+    }
+
+    /** Only a development cluster has fewer nodes than replicas without an alarm. Nodes before 1.2.0 name no voters. */
+    private int replicasOf(ShardSet set, ShardStatus status) {
+        Status newest = answers.newest();
+        boolean hasNoAlarm = status.voters().isPresent()
+                && newest.alarms().stream().map(Alarm::name).noneMatch(Alarm.SHARD_PLACEMENT::equals);
+        return hasNoAlarm ? Math.min(set.replicas(), newest.peers().size()) : set.replicas();
     }
 }

@@ -3,11 +3,13 @@ package io.balsa.client;
 import io.balsa.LowLevel;
 import io.balsa.model.ShardSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
  * The clients of a set of shards, from {@link Connection#shards}. They end with that connection, and any thread
- * may use them. Nothing spans two shards: no order, transaction or subscription.
+ * may use them. Most programs need only {@link io.balsa.typed.TypedClient#ofSet} or {@link
+ * io.balsa.coordination.Coordination#ofSet}, which choose the shard themselves.
  */
 @LowLevel
 public final class Shards {
@@ -32,5 +34,9 @@ public final class Shards {
     Shards through(UnaryOperator<Connection> other) {
         return new Shards(
                 set, clients.stream().map(BalsaClient::connection).map(other).toList());
+    }
+
+    PerShard<Connection> connections() {
+        return new PerShard<>(Optional.of(set), clients).map(BalsaClient::connection);
     }
 }

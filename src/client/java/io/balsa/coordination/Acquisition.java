@@ -158,7 +158,7 @@ final class Acquisition {
     }
 
     private void openSession() {
-        Future<?> unused = context.session().get().whenComplete((session, failure) -> {
+        Future<?> unused = context.sessionFor(KeyClient.bytes(wanted.name())).whenComplete((session, failure) -> {
             if (failure == null) {
                 join(session);
             } else {
@@ -331,7 +331,7 @@ final class Acquisition {
             Duration longest = min(context.session().timeToLive().dividedBy(3), LONGEST_QUERY);
             LockQuery query = new LockQuery.Await(wanted.name(), claim.session().id(), claim.owner());
             long askedAt = System.nanoTime();
-            CompletionStage<LockReply> answer = context.connection()
+            CompletionStage<LockReply> answer = claim.session()
                     .machine(Context.LOCKS)
                     .await(query.encode(), min(wait, longest))
                     .thenApply(OwnClaim::decode);

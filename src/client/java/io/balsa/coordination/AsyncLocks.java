@@ -35,8 +35,7 @@ public final class AsyncLocks {
      * @return empty when the lock is certainly taken. After a failure the caller has nothing to release
      */
     public CompletionStage<Optional<Held>> tryAcquire(String name, String holder) {
-        return context.session()
-                .get()
+        return context.sessionFor(KeyClient.bytes(name))
                 .thenCompose(session -> ask(new OwnClaim(session, Wanted.of(name, 1, 1, holder), context.nextOwner())));
     }
 

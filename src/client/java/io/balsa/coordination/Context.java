@@ -1,14 +1,20 @@
 package io.balsa.coordination;
 
 import io.balsa.client.Connection;
+import io.balsa.client.Deferred;
+import io.balsa.client.KeptSession;
+import io.balsa.client.MachineClient;
+import io.balsa.client.PerShard;
 import io.balsa.lock.LockProtocol;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What all objects of one {@link Coordination} share. */
@@ -19,6 +25,8 @@ final class Context {
     static final String KEYS = "balsa.keys";
 
     private final Connection ofProgram;
+    private final boolean isOfSet;
+    private final Deferred<PerShard<Group>> groups;
     private final CurrentSession session;
     private final Listeners listeners = new Listeners();
     private final AtomicLong owners = new AtomicLong();
@@ -31,9 +39,39 @@ final class Context {
         CompletionStage<?> end();
     }
 
+    /** The clients of one group, whose stages complete on their own thread. */
+    record Group(Connection connection, MachineClient keys, MachineClient locks) {}
+
     Context(Connection connection, Duration timeToLive, Duration renewalInterval) {
+        this(connection, Optional.empty(), timeToLive, renewalInterval);
+    }
+
+    /** @param set empty for the group of the connection */
+    Context(Connection connection, Optional<String> set, Duration timeToLive, Duration renewalInterval) {
+        Connection direct = connection.runtime().direct();
         this.ofProgram = connection;
-        this.session = new CurrentSession(connection.runtime().direct(), timeToLive, renewalInterval, listeners);
+        this.isOfSet = set.isPresent();
+        this.groups =
+                Deferred.perShard(direct, set, group -> new Group(group, group.machine(KEYS), group.machine(LOCKS)));
+        this.session = new CurrentSession(direct, timeToLive, renewalInterval, listeners);
+    }
+
+    boolean isOfSet() {
+        return isOfSet;
+    }
+
+    Deferred<PerShard<Group>> groups() {
+        return groups;
+    }
+
+    /** Sends a small request to the group of a key or a lock. */
+    <T> CompletionStage<T> inGroupOf(byte[] name, Function<Group, CompletionStage<T>> request) {
+        return groups.send(name.length, all -> request.apply(all.ofName(name)));
+    }
+
+    /** Returns a living session in the group of a key or a lock. */
+    CompletableFuture<KeptSession> sessionFor(byte[] name) {
+        return inGroupOf(name, group -> session.in(group.connection()).copy()).toCompletableFuture();
     }
 
     /** Returns the client whose stages complete on its own thread. No code of the program may depend on them. */

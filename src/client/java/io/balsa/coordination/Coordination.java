@@ -1,11 +1,14 @@
 package io.balsa.coordination;
 
+import io.balsa.InternalApi;
 import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
 import io.balsa.client.KeptSession;
+import io.balsa.model.ShardSet;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,8 +60,12 @@ public final class Coordination implements AutoCloseable {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    private Coordination(Connection connection, Duration timeToLive) {
-        this.context = new Context(connection, timeToLive, timeToLive);
+    private Coordination(Connection connection, Optional<String> set, Duration timeToLive) {
+        if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0) {
+            throw new IllegalArgumentException(
+                    "a time to live of " + timeToLive + " is too short for a session: use at least one second");
+        }
+        this.context = new Context(connection, set, timeToLive, timeToLive);
         this.keys = new KeyClient(context);
     }
 
@@ -75,11 +82,38 @@ public final class Coordination implements AutoCloseable {
      * @throws IllegalArgumentException when it is shorter
      */
     public static Coordination of(ConnectionSource cluster, Duration timeToLive) {
-        if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0) {
-            throw new IllegalArgumentException(
-                    "a time to live of " + timeToLive + " is too short for a session: use at least one second");
-        }
-        return new Coordination(cluster.connection(), timeToLive);
+
+        return new Coordination(cluster.connection(), Optional.empty(), timeToLive);
+    }
+
+    /**
+     * Uses a set of {@code raft.shards}; does not block. Each key and each lock is in the shard that its whole name
+     * chooses. If the name has a tag in braces, as <code>orders/{acme}/7</code> has, only the tag counts.
+     *
+     * <ul>
+     *   <li>All keys of a {@link Transaction} must have the same tag.
+     *   <li>{@link SharedMap#entries} and the start of a watch fail while one of their shards is down.
+     *   <li>A watch keeps the order of the changes within each shard, and each shard has its own indexes.
+     *   <li>There is a session in each shard that is used. Its loss ends only what it has held.
+     * </ul>
+     *
+     * @throws IllegalArgumentException when no set can have this name
+     */
+    public static Coordination ofSet(ConnectionSource cluster, String set) {
+        return ofSet(cluster, set, TIME_TO_LIVE);
+    }
+
+    /**
+     * Does {@link #ofSet(ConnectionSource, String)} with a time to live as in {@link #of(ConnectionSource, Duration)}.
+     */
+    public static Coordination ofSet(ConnectionSource cluster, String set, Duration timeToLive) {
+        return new Coordination(cluster.connection(), Optional.of(set), timeToLive);
+    }
+
+    /** Returns the tag that puts other keys into the shard of this one; an empty text for a single group. */
+    @InternalApi
+    public String tagOf(String key) {
+        return context.isOfSet() ? "{" + KeyClient.text(ShardSet.routingKeyOf(KeyClient.bytes(key))) + "}" : "";
     }
 
     /** Returns the lock with this name, which one holder at a time can have. */
@@ -152,13 +186,13 @@ public final class Coordination implements AutoCloseable {
     private void end() {
         long begin = System.nanoTime();
         Waits.uninterruptibly(context.endActivities(), LISTENERS_TIMEOUT);
-        Optional<KeptSession> last = context.session().abandon(KeptSession.CLOSED);
+        List<KeptSession> last = context.session().abandon(KeptSession.CLOSED);
         Duration left = LISTENERS_TIMEOUT.minusNanos(System.nanoTime() - begin);
         if (!Waits.uninterruptibly(
                 context.listeners().returned(), left.compareTo(SHORTEST_WAIT) < 0 ? SHORTEST_WAIT : left)) {
             context.listeners().interruptAll();
         }
-        last.ifPresent(session -> Waits.uninterruptibly(session.closeInCluster(), CLUSTER_TIMEOUT));
+        Waits.uninterruptibly(KeptSession.closeInCluster(last), CLUSTER_TIMEOUT);
     }
 
     /** Does {@link #close} without blocking. */

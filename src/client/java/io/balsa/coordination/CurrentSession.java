@@ -6,14 +6,19 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Log;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** The session of a {@link Coordination}. Reports its loss, and opens another one when it is asked for one. */
+/**
+ * The session of a {@link Coordination} in each group that it uses. Reports a loss, and opens another session when it
+ * is asked for one.
+ */
 final class CurrentSession {
     private static final Log LOG = new Log(Coordination.class);
     private static final String AFTER_LOSS = "The locks, permits and leaderships that it held have ended, and its"
@@ -26,7 +31,7 @@ final class CurrentSession {
     private final Duration renewalInterval;
     private final Listeners listeners;
     private final List<Consumer<String>> onLost = new CopyOnWriteArrayList<>();
-    private Optional<CompletableFuture<KeptSession>> current = Optional.empty();
+    private final Map<Connection, CompletableFuture<KeptSession>> current = new HashMap<>();
     private volatile boolean closed;
     private volatile boolean logsLoss = true;
 
@@ -55,25 +60,30 @@ final class CurrentSession {
      * Returns a session that is alive. Threads that ask at the same time get the same one. The outcome is never
      * unknown: a session whose id has not arrived holds nothing.
      */
-    synchronized CompletableFuture<KeptSession> get() {
+    synchronized CompletableFuture<KeptSession> in(Connection group) {
         if (closed) {
             return CompletableFuture.failedFuture(new UnavailableException("the coordination client is closed"));
         }
-        if (current.isEmpty() || hasEnded(current.get())) {
-            current = Optional.of(KeptSession.open(connection, timeToLive, renewalInterval)
-                    .handle(this::onOpened)
-                    .toCompletableFuture());
+        if (!current.containsKey(group) || hasEnded(current.get(group))) {
+            current.put(
+                    group,
+                    KeptSession.open(group, timeToLive, renewalInterval)
+                            .handle((session, failure) -> onOpened(group, session, failure))
+                            .toCompletableFuture());
         }
-        return current.get();
+        return current.get(group);
     }
 
-    private KeptSession onOpened(KeptSession session, Throwable failure) {
+    private KeptSession onOpened(Connection group, KeptSession session, Throwable failure) {
         if (failure != null) {
             RuntimeException cause = Operation.unchecked(failure);
             throw cause instanceof OutcomeUnknownException ? new UnavailableException(cause.getMessage()) : cause;
         }
         if (session.isAlive()) {
-            session.addListener(this::report);
+            String place = group == connection
+                    ? ""
+                    : "in the shard " + group.runtime().shard().orElseThrow() + ", ";
+            session.addListener(reason -> report(place + reason));
         }
         return session;
     }
@@ -106,20 +116,22 @@ final class CurrentSession {
     /**
      * Stops renewing, tells the holders, and opens no other session.
      *
-     * @return the session, if it was alive. It stays open in the cluster until it is closed there or expires
+     * @return the sessions that were alive. They stay open in the cluster until they are closed there or expire
      */
-    Optional<KeptSession> abandon(String reason) {
-        Optional<CompletableFuture<KeptSession>> last;
+    List<KeptSession> abandon(String reason) {
+        List<CompletableFuture<KeptSession>> last;
         synchronized (this) {
             closed = true;
-            last = current;
+            last = List.copyOf(current.values());
         }
-        if (last.isPresent() && !last.get().isDone()) {
-            Future<?> unused = last.get().thenAccept(KeptSession::closeWithoutWaiting);
-            return Optional.empty();
+        List<KeptSession> alive = new ArrayList<>();
+        for (CompletableFuture<KeptSession> opening : last) {
+            if (!opening.isDone()) {
+                Future<?> unused = opening.thenAccept(KeptSession::closeWithoutWaiting);
+            } else if (!opening.isCompletedExceptionally() && opening.join().abandon(reason)) {
+                alive.add(opening.join());
+            }
         }
-        return last.filter(opened -> !opened.isCompletedExceptionally())
-                .map(CompletableFuture::join)
-                .filter(session -> session.abandon(reason));
+        return alive;
     }
 }

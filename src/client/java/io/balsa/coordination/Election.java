@@ -3,7 +3,6 @@ package io.balsa.coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
-import io.balsa.client.MachineClient;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
 import java.util.Objects;
@@ -72,8 +71,9 @@ public final class Election {
 
     private Operation<Optional<Leader>> asking() {
         byte[] query = new LockQuery.Get(name, 0).encode();
-        MachineClient locks = context.connection().machine(Context.LOCKS);
-        return context.reading(() -> locks.read(query).thenApply(Applied::reply))
+        return context.reading(() -> context.inGroupOf(
+                                KeyClient.bytes(name), group -> group.locks().read(query))
+                        .thenApply(Applied::reply))
                 .map(Election::leaderIn);
     }
 

@@ -8,7 +8,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gives the events of a typed state machine to a handler, in order and at least once.
+ * Gives the events of a typed state machine to a handler, in order and at least once. For the client of a
+ * set, one handler gets the events of all shards, in order within each.
  *
  * <pre>{@code
  * EventReader reader = EventReader.start(queue, "pager", Dead.class, event -> pager.call(event.value()));

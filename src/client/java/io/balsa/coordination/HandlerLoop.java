@@ -37,6 +37,8 @@ final class HandlerLoop<E> {
 
     private long position;
 
+    private int shard;
+
     /** The program could not say where it has got to. */
     private static final class UnreadableBookmark extends RuntimeException {
         UnreadableBookmark(Exception cause) {
@@ -126,14 +128,15 @@ final class HandlerLoop<E> {
             instance.rewind(false);
             return;
         }
-        failures = event.position() == position ? failures : 0;
-        position = event.position();
         Optional<Throwable> failure = leaveHandler(event, call(event));
         if (failure.isEmpty()) {
-            failures = 0;
+            failures = event.shard() == shard ? 0 : failures; // other shards may come between two attempts
         } else if (!closing.isDone()) {
+            failures = event.shard() == shard && event.position() != position ? 0 : failures;
+            position = event.position();
+            shard = event.shard();
             reportIfRepeated(event.position(), "its handler", failure.get());
-            pauseAfter("on the event at position " + event.position(), failure.get());
+            pauseAfter("on the event at " + instance.placeOf(event), failure.get());
         }
     }
 
@@ -177,7 +180,7 @@ final class HandlerLoop<E> {
         if (failure.isEmpty() && wasInterrupted) {
             return Optional.of(new InterruptedException("this instance is no longer the active one"));
         } else if (failure.isEmpty()) {
-            instance.confirm(event.position());
+            instance.confirm(event);
         }
         return failure;
     }

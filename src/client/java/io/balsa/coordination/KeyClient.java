@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
 import io.balsa.client.KeptSession;
-import io.balsa.client.MachineClient;
 import io.balsa.client.RefusedException;
+import io.balsa.kv.KeyRouting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Sends commands and queries to the key-value machine. */
 final class KeyClient {
@@ -23,14 +24,14 @@ final class KeyClient {
     private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
 
     private final Context context;
-    private final MachineClient keys;
 
-    /** The open queries of {@link #awaitTogether}, by their bytes. */
-    private final Map<ByteBuffer, CompletionStage<Applied>> together = new ConcurrentHashMap<>();
+    /** The open queries of {@link #awaitTogether}. */
+    private final Map<Asked, CompletionStage<Applied>> together = new ConcurrentHashMap<>();
+
+    private record Asked(Context.Group group, ByteBuffer query) {}
 
     KeyClient(Context context) {
         this.context = context;
-        this.keys = context.connection().machine(Context.KEYS);
     }
 
     Context context() {
@@ -39,12 +40,15 @@ final class KeyClient {
 
     Operation<KvReply> submit(KvCommand command) {
         byte[] encoded = command.encode();
-        return Operation.write(context.ofProgram(), () -> keys.submit(encoded)).map(applied -> {
-            if (isTooNew(command, applied)) {
-                throw RefusedException.tooOld();
-            }
-            return checked(applied);
-        });
+        byte[] key = context.isOfSet() ? KeyRouting.keyOf(command) : command.key();
+        return Operation.write(context.ofProgram(), () -> context.groups()
+                        .send(encoded.length, all -> all.ofName(key).keys().submit(encoded)))
+                .map(applied -> {
+                    if (isTooNew(command, applied)) {
+                        throw RefusedException.tooOld();
+                    }
+                    return checked(applied);
+                });
     }
 
     /** The machine has one status for a command that it does not know yet, and for one with an empty key. */
@@ -63,9 +67,8 @@ final class KeyClient {
 
     /** Submits a command in the session of this process, so that the value can end with it. */
     Operation<KvReply> submitInSession(KvCommand command) {
-        return Operation.write(
-                        context.ofProgram(),
-                        () -> context.session().get().thenCompose(session -> submit(session, command)))
+        return Operation.write(context.ofProgram(), () -> context.sessionFor(command.key())
+                        .thenCompose(session -> submit(session, command)))
                 .map(KeyClient::checked);
     }
 
@@ -73,31 +76,48 @@ final class KeyClient {
         return session.machine(Context.KEYS).submit(command.encode());
     }
 
-    Operation<KvReply> query(KvQuery query) {
-        return context.reading(() -> ask(query));
+    Operation<KvReply> query(KvQuery.Get query) {
+        return context.reading(() -> context.inGroupOf(query.key(), group -> ask(group, query)));
     }
 
-    CompletionStage<KvReply> ask(KvQuery query) {
-        return keys.read(query.encode()).thenApply(Applied::reply).thenApply(KeyClient::checked);
+    private static CompletionStage<KvReply> ask(Context.Group group, KvQuery query) {
+        return group.keys().read(query.encode()).thenApply(Applied::reply).thenApply(KeyClient::checked);
+    }
+
+    /** Reads all pairs with a prefix, from all groups that may have some. */
+    CompletionStage<Void> scan(byte[] prefix, Consumer<KvReply.Listed> action) {
+        return context.groups()
+                .send(all -> drain(new MergedScan(all.map(KeyClient::pagesOf), KvQuery.Scan.of(prefix)), action));
+    }
+
+    private static MergedScan.Pages pagesOf(Context.Group group) {
+        return scan -> ask(group, scan).thenApply(SharedMap::page).thenApply(MergedScan::listingOf);
+    }
+
+    private static CompletionStage<Void> drain(MergedScan scan, Consumer<KvReply.Listed> action) {
+        return scan.next().thenCompose(page -> {
+            page.pairs().forEach(action);
+            return page.next().isPresent() ? drain(scan, action) : CompletableFuture.completedFuture(null);
+        });
     }
 
     /** Asks, and waits for a change. The answer has the last index that was applied to the queried state. */
-    CompletionStage<Applied> await(KvQuery query, Duration wait) {
+    static CompletionStage<Applied> await(Context.Group group, KvQuery query, Duration wait) {
         return query instanceof KvQuery.ChangesInGeneration changes
-                ? changes.ask(bytes -> keys.await(bytes, wait))
-                : keys.await(query.encode(), wait);
+                ? changes.ask(bytes -> group.keys().await(bytes, wait))
+                : group.keys().await(query.encode(), wait);
     }
 
     /**
      * Does {@link #await}, or shares the answer of an equal query that is open. That answer may be older than this
      * call, so the query must ask for the changes after an index that the caller knows.
      */
-    CompletionStage<Applied> awaitTogether(KvQuery.ChangesInGeneration query, Duration wait) {
-        ByteBuffer bytes = ByteBuffer.wrap(query.encode());
+    CompletionStage<Applied> awaitTogether(Context.Group group, KvQuery.ChangesInGeneration query, Duration wait) {
+        Asked open = new Asked(group, ByteBuffer.wrap(query.encode()));
         CompletableFuture<Void> first = new CompletableFuture<>();
-        CompletionStage<Applied> answer = together.computeIfAbsent(
-                bytes, absent -> first.thenCompose(go -> query.ask(asked -> keys.follow(asked, wait)))
-                        .whenComplete((applied, failure) -> together.remove(bytes)));
+        CompletionStage<Applied> answer = together.computeIfAbsent(open, absent -> first.thenCompose(
+                        go -> query.ask(asked -> group.keys().follow(asked, wait)))
+                .whenComplete((applied, failure) -> together.remove(open)));
         first.complete(null); // only now, because an answer at once must find its entry in the map
         return answer;
     }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * The {@link Election} among the instances of one reader, without a thread that waits. It takes place in the group of
- * the events, so it is available whenever they are.
+ * the events, so it is available whenever they are. For a set it takes place in the main group.
  */
 final class ReaderElection {
     /** How long an instance waits for the last node of a new cluster, before which there are no locks. */
@@ -34,6 +34,7 @@ final class ReaderElection {
     /** @param onRefused is told why this instance reads without an election */
     ReaderElection(TypedClient client, String reader, Consumer<String> onLost, Consumer<RefusedException> onRefused) {
         String name = LockProtocol.OF_READERS
+                + client.set().map(set -> set + ":").orElse("")
                 + client.machineName().map(machine -> machine + "/").orElse("")
                 + reader;
         this.context = new Context(client.connection(), Coordination.TIME_TO_LIVE, Coordination.TIME_TO_LIVE);
@@ -92,9 +93,6 @@ final class ReaderElection {
 
     /** Leaves the election for good. */
     CompletionStage<?> leave() {
-        return context.session()
-                .abandon(KeptSession.CLOSED)
-                .map(KeptSession::closeInCluster)
-                .orElseGet(() -> CompletableFuture.completedFuture(0L));
+        return KeptSession.closeInCluster(context.session().abandon(KeptSession.CLOSED));
     }
 }

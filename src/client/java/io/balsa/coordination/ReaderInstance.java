@@ -8,9 +8,9 @@ import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import io.balsa.typed.Event;
 import io.balsa.typed.EventSubscription;
-import io.balsa.typed.ReaderRequests;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,15 +36,16 @@ public final class ReaderInstance<E> {
     /** After this time with one event, the program counts as hanging. */
     public static final Duration SLOW = Duration.ofSeconds(30);
 
+    private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private final Connection connection;
-    private final ReaderRequests requests;
+    private final TypedClient client;
     private final String name;
     private final String description;
-    private final Function<Bookmark, EventSubscription<E>> subscriptions;
-    private final Supplier<CompletionStage<Bookmark>> start;
+    private final Function<Bookmarks, EventSubscription<E>> subscriptions;
+    private final Supplier<CompletionStage<Bookmarks>> start;
     private final boolean registersAtOnce;
     private final ReaderFailures failures;
     private final ReaderElection election;
@@ -56,33 +57,35 @@ public final class ReaderInstance<E> {
     /** Null before the first subscription. */
     private volatile EventSubscription<E> events;
 
-    /** Whether the cluster has known the reader. If it then no longer does, adding it again could skip events. */
     private volatile boolean wasRegistered;
 
     /** Whether {@link #events} was opened in the present term, and may go on. */
     private volatile boolean isSubscribed;
 
-    /** The program has the events up to this one, so a later term does not hand them out again. */
-    private volatile Optional<Event<E>> handedOut = Optional.empty();
+    /** The program has the events up to these, so a later term does not hand them out again. */
+    private volatile Bookmarks handedOut = NOTHING;
 
-    private volatile Bookmark begunAt = Bookmark.CONFIRMED;
-    private volatile Bookmark refusedAt = Bookmark.CONFIRMED;
-    private volatile long confirmed;
+    /** The shard of the last of those events. */
+    private volatile int shard;
+
+    private volatile Bookmarks begunAt = Bookmarks.CONFIRMED;
+    private volatile Bookmarks refusedAt = Bookmarks.CONFIRMED;
+    private volatile Bookmarks confirmed = NOTHING;
     private volatile CompletionStage<?> lastConfirmation = CompletableFuture.completedFuture(null);
     private volatile Runnable onLost = () -> {};
 
     /** Where a reader begins. */
     public sealed interface Start {
         /** After the events that it has confirmed. */
-        Start CONFIRMED = new At(Bookmark.CONFIRMED);
+        Start CONFIRMED = new At(Bookmarks.CONFIRMED);
 
         /** @throws IllegalArgumentException when the position is negative */
         static Start after(long position) {
-            return new At(Bookmark.parse(Long.toString(position)));
+            return new At(Bookmarks.parse(Long.toString(position)));
         }
 
         /** After a bookmark that the program has read once. */
-        record At(Bookmark bookmark) implements Start {}
+        record At(Bookmarks bookmark) implements Start {}
 
         /** After the bookmark that the program has stored when a term begins. Null stands for none. */
         record Stored(Supplier<? extends CompletionStage<String>> bookmark) implements Start {}
@@ -91,11 +94,14 @@ public final class ReaderInstance<E> {
     /** @throws IllegalArgumentException as {@link TypedClient#events} does */
     public ReaderInstance(TypedClient client, String name, Class<E> type, Start from, Log log) {
         this.connection = client.connection();
-        this.requests = client.readerRequests();
+        this.client = client;
         this.name = name;
         this.subscriptions = client.subscriptions(name, type);
         this.description = "the reader \"" + name + "\""
-                + connection.runtime().shard().map(shard -> " in " + shard).orElse("");
+                + client.set()
+                        .or(connection.runtime()::shard)
+                        .map(place -> " in " + place)
+                        .orElse("");
         this.failures = new ReaderFailures(connection, description, log);
         this.election = new ReaderElection(
                 client,
@@ -113,14 +119,12 @@ public final class ReaderInstance<E> {
             this.start = () -> ((Start.Stored) from)
                     .bookmark()
                     .get()
-                    .thenApply(text -> Bookmark.parse(text == null || text.isBlank() ? "0" : text));
+                    .thenApply(text -> Bookmarks.parse(text == null || text.isBlank() ? "0" : text));
         }
     }
 
-    private Bookmark resumed(Bookmark first) {
-        return first.equals(Bookmark.CONFIRMED) || confirmed == 0
-                ? first
-                : new Bookmark(confirmed, handedOut.map(Event::source).orElse(first.source()));
+    private Bookmarks resumed(Bookmarks first) {
+        return first.equals(Bookmarks.CONFIRMED) || confirmed.equals(NOTHING) ? first : confirmed;
     }
 
     /** Returns the next event, however long that takes; or nothing when the reader or its client was closed. */
@@ -143,12 +147,24 @@ public final class ReaderInstance<E> {
         } else if (fetched.isEmpty()) {
             continueAfter(events.next(WAIT).thenAccept(this::onFetched), result);
         } else {
-            handedOut = Optional.of(fetched.remove());
-            if (handedOut.get().position() <= confirmed) { // it was rewound, or has another source
-                confirmed = 0;
-            }
-            result.complete(handedOut);
+            result.complete(Optional.of(handOut(fetched.remove())));
         }
+    }
+
+    /** The bookmark of the event also covers what an earlier term has handed out in other shards. */
+    private Event<E> handOut(Event<E> next) {
+        Bookmark last = handedOut.in(next.shard());
+        if (last.hasSource() && last.source() != next.source()) { // the cluster was set up anew
+            handedOut = NOTHING;
+            confirmed = NOTHING;
+        }
+        Event<E> event = next.in(next.shard(), next.before().atLeast(handedOut));
+        handedOut = event.bookmarks();
+        shard = event.shard();
+        if (event.position() <= confirmed.in(event.shard()).position()) { // it was rewound, or has another source
+            confirmed = NOTHING;
+        }
+        return event;
     }
 
     private void continueAfter(CompletionStage<?> step, CompletableFuture<Optional<Event<E>>> result) {
@@ -187,25 +203,21 @@ public final class ReaderInstance<E> {
         if (!ReaderFailures.is(Refusal.OUT_OF_RANGE, failure)) {
             return false;
         }
-        boolean isFirst = begunAt.equals(Bookmark.CONFIRMED) || !begunAt.equals(refusedAt);
+        boolean isFirst = begunAt.equals(Bookmarks.CONFIRMED) || !begunAt.equals(refusedAt);
         refusedAt = begunAt;
         return isFirst;
     }
 
     private CompletionStage<Void> subscribeAgain() {
-        return lastConfirmation
-                .thenCompose(ended ->
-                        wasRegistered ? requests.requireKnown(name) : CompletableFuture.<Void>completedFuture(null))
-                .thenCompose(known -> start.get())
-                .thenAccept(this::subscribe);
+        return lastConfirmation.thenCompose(ended -> start.get()).thenAccept(this::subscribe);
     }
 
-    private synchronized void subscribe(Bookmark after) {
+    private synchronized void subscribe(Bookmarks after) {
         if (!closed) {
             Optional.ofNullable(events).ifPresent(EventSubscription::close);
             fetched.clear();
-            if (!registersAtOnce && after.position() < confirmed) { // the program has lost what it had stored
-                handedOut = Optional.empty();
+            if (!registersAtOnce && after.areBehind(confirmed)) { // the program has lost what it had stored
+                handedOut = NOTHING;
             }
             events = subscriptions.apply(after);
             begunAt = after;
@@ -220,18 +232,16 @@ public final class ReaderInstance<E> {
             failures.onEvents();
             if (!isHandedOut(event)) {
                 fetched.add(event);
-            } else if (event.position() <= confirmed) {
-                sendConfirmation(event.position()); // the first one was lost with an earlier term
+            } else if (event.position() <= confirmed.in(event.shard()).position()) {
+                sendConfirmation(confirmed); // the first one was lost with an earlier term
             }
         }
     }
 
     /** A state machine gets its source with its first date, so an earlier event may have none. */
     private boolean isHandedOut(Event<E> event) {
-        return handedOut
-                .filter(last -> event.position() <= last.position()
-                        && (last.source() == event.source() || last.source() == Bookmark.NO_SOURCE))
-                .isPresent();
+        Bookmark last = handedOut.in(event.shard());
+        return event.position() <= last.position() && (last.source() == event.source() || !last.hasSource());
     }
 
     private void onTermLost(String reason) {
@@ -250,26 +260,28 @@ public final class ReaderInstance<E> {
         return !closed && election.isActive();
     }
 
-    /** Says that the program has handled the events up to a position. */
-    public void confirm(long position) {
-        sendConfirmation(position);
-        confirmed = position;
+    /** Says that the program has handled this event, and all that it has got before. */
+    public void confirm(Event<E> event) {
+        Bookmarks handled = event.bookmarks();
+        sendConfirmation(handled);
+        confirmed = handled;
         checkDrained();
     }
 
     private void checkDrained() {
-        if (closed && handedOut.filter(last -> last.position() > confirmed).isEmpty()) {
+        if (closed && !confirmed.areBehind(handedOut)) {
             drained.complete(null);
         }
     }
 
-    private void sendConfirmation(long position) {
-        lastConfirmation = events.confirm(position).exceptionally(repeatedLater -> null);
+    private void sendConfirmation(Bookmarks handled) {
+        lastConfirmation = events.confirm(handled).exceptionally(repeatedLater -> null);
     }
 
     /** Raises an alarm in the cluster until the event is confirmed. Position 0 stands for the next one. */
     void reportStuck(long position, String problem) {
-        requests.reportStuck(name, position, problem);
+        int last = shard;
+        client.reportStuck(name, other -> position == 0 || other == last, position, problem);
     }
 
     /** Says that the program hangs. It may be repeated, because confirming an event does not end that. */
@@ -283,7 +295,7 @@ public final class ReaderInstance<E> {
      * @param yields whether another instance gets a chance first
      */
     CompletionStage<?> rewind(boolean yields) {
-        handedOut = Optional.empty();
+        handedOut = NOTHING;
         isSubscribed = false;
         return yields ? lastConfirmation.thenCompose(ended -> election.resign()) : lastConfirmation;
     }
@@ -310,6 +322,12 @@ public final class ReaderInstance<E> {
                 .thenCompose(ended -> election.leave())
                 .whenComplete((done, expiresLater) -> left.complete(null));
         return left;
+    }
+
+    /** Returns the words with which an operator finds an event. */
+    public String placeOf(Event<E> event) {
+        return "position " + event.position()
+                + client.set().map(set -> " of " + set + "-" + event.shard()).orElse("");
     }
 
     public CompletionStage<?> whenClosed() {

@@ -75,7 +75,7 @@ public final class Registration implements AutoCloseable {
                 session.completeExceptionally(new IllegalStateException("the registration is closed"));
                 return;
             }
-            Future<?> unused = keys.context().session().get().whenComplete((opened, failure) -> {
+            Future<?> unused = keys.context().sessionFor(key).whenComplete((opened, failure) -> {
                 if (failure == null) {
                     session.complete(opened);
                 } else {
@@ -104,7 +104,10 @@ public final class Registration implements AutoCloseable {
         }
 
         private void watch(long index) {
-            keys.await(new KvQuery.Changes(key, false, index, MOST_CHANGES), WAIT)
+            keys.context()
+                    .inGroupOf(
+                            key,
+                            group -> KeyClient.await(group, new KvQuery.Changes(key, false, index, MOST_CHANGES), WAIT))
                     .thenAccept(this::onChanges)
                     .exceptionally(failure -> {
                         after(pauseAfterFailure(), this, () -> watch(index));

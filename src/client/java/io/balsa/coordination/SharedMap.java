@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -24,7 +23,7 @@ public final class SharedMap {
      *
      * @param value the new value; empty when it was removed or has expired
      * @param index never decreases. It is the same for all changes of one transaction, and for all values with which a
-     *     watch begins
+     *     watch begins. In a set this holds within each shard
      */
     public record Change(String key, Optional<String> value, long index) {}
 
@@ -221,16 +220,11 @@ public final class SharedMap {
     }
 
     private Operation<Map<String, String>> scanning() {
-        return keys.context().reading(() -> scan(KvQuery.Scan.of(KeyClient.bytes(prefix)), new TreeMap<>()));
-    }
-
-    private CompletionStage<Map<String, String>> scan(KvQuery.Scan scan, Map<String, String> entries) {
-        return keys.ask(scan).thenApply(SharedMap::page).thenCompose(page -> {
-            page.pairs().forEach(pair -> entries.put(key(pair.key()), KeyClient.text(pair.value())));
-            return page.next()
-                    .map(last -> scan(scan.after(last), entries))
-                    .orElseGet(() -> CompletableFuture.completedFuture(entries));
-        });
+        Map<String, String> entries = new TreeMap<>();
+        return keys.context()
+                .reading(() -> keys.scan(
+                        KeyClient.bytes(prefix), pair -> entries.put(key(pair.key()), KeyClient.text(pair.value()))))
+                .map(done -> entries);
     }
 
     private Operation<Void> putting(String key, String value) {

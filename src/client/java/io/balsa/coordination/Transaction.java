@@ -68,7 +68,8 @@ public final class Transaction {
      * Carries it out exactly once.
      *
      * @return whether all conditions held
-     * @throws IllegalArgumentException when there are too many conditions or writes
+     * @throws IllegalArgumentException when there are too many conditions or writes, or, in a set, when two keys
+     *     do not have the same tag
      */
     public boolean commit() {
         return committing().await();

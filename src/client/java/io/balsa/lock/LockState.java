@@ -1,11 +1,14 @@
 package io.balsa.lock;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.lock.LockReply.Status;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Who holds a name and who waits for it. Sessions are not shown, because a client that knows the id of a session can
@@ -52,6 +55,24 @@ public record LockState(
                     .optionalText(next)
                     .list(states, LockState::write)
                     .end();
+        }
+
+        /** Merges the answers of several shards to one query, up to the first name after which one of them has more. */
+        @InternalApi
+        public static Page merge(List<Page> pages, int limit) {
+            List<LockState> all = pages.stream()
+                    .flatMap(page -> page.states().stream())
+                    .sorted(Comparator.comparing(LockState::name))
+                    .toList();
+            Optional<String> last = Stream.concat(
+                            pages.stream().flatMap(page -> page.next().stream()),
+                            all.size() > limit ? Stream.of(all.get(limit - 1).name()) : Stream.empty())
+                    .min(Comparator.naturalOrder());
+            return new Page(
+                    all.stream()
+                            .filter(state -> last.isEmpty() || state.name().compareTo(last.get()) <= 0)
+                            .toList(),
+                    last);
         }
 
         /**

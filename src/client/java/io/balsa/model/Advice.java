@@ -3,6 +3,8 @@ package io.balsa.model;
 import io.balsa.InternalApi;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,5 +45,25 @@ public record Advice(List<String> parts) {
     /** Returns the text for a group. An empty name stands for the main group. */
     public String in(String group) {
         return String.join(command(group, ""), parts);
+    }
+
+    /**
+     * Returns the text for the user of a set.
+     *
+     * @param shard that a command about one group is for; empty if it is unknown, and the list of all must do
+     */
+    public String inSet(String set, Optional<String> shard) {
+        return parts.get(0)
+                + parts.stream()
+                        .skip(1)
+                        .map(part -> {
+                            if (part.matches("(?s)(put|get|del|txn|import|send|lock|elect|readers|session open).*")) {
+                                return "client.sh --set " + set + " " + part;
+                            }
+                            return command(
+                                    shard.orElse(""),
+                                    shard.isEmpty() ? part.replaceFirst("^status shows", "shard list shows") : part);
+                        })
+                        .collect(Collectors.joining());
     }
 }

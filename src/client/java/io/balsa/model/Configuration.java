@@ -216,4 +216,10 @@ public record Configuration(
         Arrays.sort(numbers);
         return numbers[(numbers.length - 1) / 2];
     }
+
+    /** An allotment changes as the data grows, which is no news to a subscriber. */
+    @InternalApi
+    public boolean equalsButForAllotment(Configuration other) {
+        return with(decisions.allotting(other.decisions.allotment())).equals(other);
+    }
 }

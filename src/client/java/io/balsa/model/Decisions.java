@@ -5,6 +5,7 @@ import io.balsa.LowLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  * @param diskQuota how large the state on disk may grow
  * @param sharding for Balsa's own use
  * @param skipCauses for Balsa's own use
+ * @param allotment for Balsa's own use
  */
 @LowLevel
 public record Decisions(
@@ -33,7 +35,8 @@ public record Decisions(
         SortedMap<String, Integer> versions,
         DiskQuota diskQuota,
         Sharding sharding,
-        List<SkipCause> skipCauses) {
+        List<SkipCause> skipCauses,
+        Optional<Allotment> allotment) {
     /** The decisions of a new cluster, and of every cluster below format level 4. */
     public static final Decisions NONE = new Decisions(0, 0, false, List.of());
 
@@ -59,7 +62,16 @@ public record Decisions(
             List<Long> skipped,
             SortedMap<String, Integer> versions,
             DiskQuota diskQuota) {
-        this(quotaBytes, generation, restored, skipped, versions, diskQuota, Sharding.NONE, List.of());
+        this(
+                quotaBytes,
+                generation,
+                restored,
+                skipped,
+                versions,
+                diskQuota,
+                Sharding.NONE,
+                List.of(),
+                Optional.empty());
     }
 
     /** Decisions without state on disk. */
@@ -86,24 +98,28 @@ public record Decisions(
     public Decisions playing(String machine, int version) {
         SortedMap<String, Integer> next = new TreeMap<>(versions);
         next.put(machine, version);
-        return new Decisions(quotaBytes, generation, restored, skipped, next, diskQuota, sharding, skipCauses);
+        return new Decisions(
+                quotaBytes, generation, restored, skipped, next, diskQuota, sharding, skipCauses, allotment);
     }
 
     public Decisions withQuota(long bytes) {
-        return new Decisions(bytes, generation, restored, skipped, versions, diskQuota, sharding, skipCauses);
+        return new Decisions(
+                bytes, generation, restored, skipped, versions, diskQuota, sharding, skipCauses, allotment);
     }
 
     public Decisions withDiskQuota(DiskQuota next) {
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, next, sharding, skipCauses);
+        return new Decisions(
+                quotaBytes, generation, restored, skipped, versions, next, sharding, skipCauses, allotment);
     }
 
     /** The same decisions in a log that was restored or recovered by force. */
     public Decisions afterRestore() {
-        return new Decisions(quotaBytes, generation, true, skipped, versions, diskQuota, sharding, skipCauses);
+        return new Decisions(
+                quotaBytes, generation, true, skipped, versions, diskQuota, sharding, skipCauses, allotment);
     }
 
     public Decisions inGeneration(long next) {
-        return new Decisions(quotaBytes, next, false, skipped, versions, diskQuota, sharding, skipCauses);
+        return new Decisions(quotaBytes, next, false, skipped, versions, diskQuota, sharding, skipCauses, allotment);
     }
 
     /** The same decisions, with one more command that no replica applies. */
@@ -111,7 +127,8 @@ public record Decisions(
         List<Long> more = new ArrayList<>(skipped);
         more.add(index);
         List<Long> last = more.subList(Math.max(0, more.size() - MAX_SKIPPED), more.size());
-        return new Decisions(quotaBytes, generation, restored, last, versions, diskQuota, sharding, skipCauses);
+        return new Decisions(
+                quotaBytes, generation, restored, last, versions, diskQuota, sharding, skipCauses, allotment);
     }
 
     @InternalApi
@@ -123,7 +140,8 @@ public record Decisions(
     /** The same decisions, with others about shards. These need format level 5. */
     @InternalApi
     public Decisions with(Sharding next) {
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, next, skipCauses);
+        return new Decisions(
+                quotaBytes, generation, restored, skipped, versions, diskQuota, next, skipCauses, allotment);
     }
 
     @InternalApi
@@ -137,7 +155,26 @@ public record Decisions(
     public Decisions with(SkipCause cause) {
         List<SkipCause> more = new ArrayList<>(skipCauses);
         more.add(cause);
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, sharding, more);
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, sharding, more, allotment);
+    }
+
+    @InternalApi
+    @Override
+    public Optional<Allotment> allotment() {
+        return allotment;
+    }
+
+    /** The same decisions, with another allotment or none. One needs format level 6. */
+    @InternalApi
+    public Decisions allotting(Optional<Allotment> next) {
+        return new Decisions(
+                quotaBytes, generation, restored, skipped, versions, diskQuota, sharding, skipCauses, next);
+    }
+
+    /** Returns the sizes from which on the replicas refuse commands. */
+    @InternalApi
+    public Allotment limits() {
+        return allotment.orElseGet(() -> new Allotment(quotaBytes, diskQuota.bytes()));
     }
 
     /** Names shards only if there are any, because this text is in the log of every cluster. */

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
@@ -223,7 +224,7 @@ final class EntryCodec {
             bound += 2 * MAX_VARINT_BYTES + 3 * machine.length();
         }
         bound += ShardingCodec.bound(configuration.decisions().sharding());
-        return bound + (11 + 3 * configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
+        return bound + (15 + 3 * configuration.decisions().skipped().size()) * MAX_VARINT_BYTES;
     }
 
     private static void writeConfiguration(Configuration configuration, ByteBuffer out) {
@@ -255,8 +256,8 @@ final class EntryCodec {
         writeNumber(decisions.restored() ? 1 : 0, out);
         writeNumber(decisions.skipped().size(), out);
         decisions.skipped().forEach(index -> writeNumber(index, out));
-        boolean withShards =
-                !decisions.skipCauses().isEmpty() || !decisions.sharding().equals(Sharding.NONE);
+        boolean withSixthLevel = !decisions.skipCauses().isEmpty() || hasSetParts(decisions);
+        boolean withShards = withSixthLevel || !decisions.sharding().equals(Sharding.NONE);
         boolean withDiskQuota = withShards || !decisions.diskQuota().equals(DiskQuota.NONE);
         if (withDiskQuota || !decisions.versions().isEmpty()) {
             writeNumber(decisions.versions().size(), out);
@@ -272,8 +273,21 @@ final class EntryCodec {
         if (withShards) {
             ShardingCodec.write(decisions.sharding(), out);
         }
-        if (!decisions.skipCauses().isEmpty()) {
-            ShardingCodec.writeList(decisions.skipCauses(), SkipCause::write, out);
+        if (withSixthLevel) {
+            writeSixthLevel(decisions, out);
+        }
+    }
+
+    private static boolean hasSetParts(Decisions decisions) {
+        return decisions.allotment().isPresent()
+                || !decisions.sharding().removed().isEmpty();
+    }
+
+    private static void writeSixthLevel(Decisions decisions, ByteBuffer out) {
+        ShardingCodec.writeList(decisions.skipCauses(), SkipCause::write, out);
+        if (hasSetParts(decisions)) {
+            ShardingCodec.writeList(decisions.allotment().stream().toList(), Allotment::write, out);
+            ShardingCodec.writeList(decisions.sharding().removed(), ShardingCodec::writeRemoved, out);
         }
     }
 
@@ -294,8 +308,14 @@ final class EntryCodec {
         }
         DiskQuota onDisk = in.hasRemaining() ? new DiskQuota(readNumber(in), readNumber(in) != 0) : DiskQuota.NONE;
         Sharding sharding = in.hasRemaining() ? ShardingCodec.read(in) : Sharding.NONE;
-        List<SkipCause> causes = in.hasRemaining() ? ShardingCodec.readList(SkipCause::read, in) : List.of();
-        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, sharding, causes);
+        List<SkipCause> causes = readIfAny(SkipCause::read, in);
+        Optional<Allotment> allotment = readIfAny(Allotment::read, in).stream().findFirst();
+        sharding = sharding.removing(readIfAny(ShardingCodec::readRemoved, in));
+        return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, sharding, causes, allotment);
+    }
+
+    private static <T> List<T> readIfAny(Function<ByteBuffer, T> reader, ByteBuffer in) {
+        return in.hasRemaining() ? ShardingCodec.readList(reader, in) : List.of();
     }
 
     private static Configuration readConfiguration(ByteBuffer in) {

@@ -10,8 +10,8 @@ public enum Scope {
     /** The group that the user names, or else the main group. */
     GROUP,
     /**
-     * Many keys, locks or the like, which a set spreads over its shards. It covers one group at a time, so it must tell
-     * a user who has named none that the shards are left out.
+     * Many keys, locks or the like, which a set spreads over its shards. It must tell a user who has named neither a
+     * group nor a set that the shards are left out.
      */
     SET,
     /** All groups. */

@@ -3,7 +3,9 @@ package io.balsa.model;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.InternalApi;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
@@ -21,10 +23,7 @@ public record ShardSet(String name, int count, int replicas) {
 
     /** @throws IllegalArgumentException when a value is out of its range */
     public ShardSet {
-        if (!name.matches("[a-z][a-z0-9-]{0,31}")) {
-            throw new IllegalArgumentException("a set of shards cannot be called \"" + name
-                    + "\": use up to 32 lower case letters, digits and hyphens, and begin with a letter");
-        }
+        checkName(name);
         if (count < 1 || count > MAX_SHARDS) {
             throw new IllegalArgumentException(name + " cannot have " + count + " shards: choose 1 to " + MAX_SHARDS);
         }
@@ -33,11 +32,51 @@ public record ShardSet(String name, int count, int replicas) {
         }
     }
 
+    /** @throws IllegalArgumentException when no set can have this name */
+    public static String checkName(String name) {
+        if (!name.matches("[a-z][a-z0-9-]{0,31}")) {
+            throw new IllegalArgumentException("a set of shards cannot be called \"" + name
+                    + "\": use up to 32 lower case letters, digits and hyphens, and begin with a letter");
+        }
+        return name;
+    }
+
     /** Returns the number of the shard that has a key. Stored data depends on this function, so it never changes. */
     public int shardOf(String key) {
+        return shardOf(key.getBytes(UTF_8));
+    }
+
+    public int shardOf(byte[] key) {
         CRC32C hash = new CRC32C();
-        hash.update(key.getBytes(UTF_8));
+        hash.update(key);
         return (int) (hash.getValue() % count);
+    }
+
+    /**
+     * Returns the routing key of a key of the store or the name of a lock: its {@link #tagIn tag}, or else all of it.
+     */
+    public static byte[] routingKeyOf(byte[] name) {
+        return tagIn(name).orElse(name);
+    }
+
+    /**
+     * Returns what stands between the first opening brace and the next closing one, unless that is empty. Stored data
+     * depends on this function too.
+     */
+    public static Optional<byte[]> tagIn(byte[] name) {
+        int open = indexOf('{', name, 0);
+        int close = indexOf('}', name, open);
+        return close < name.length && close > open + 1
+                ? Optional.of(Arrays.copyOfRange(name, open + 1, close))
+                : Optional.empty();
+    }
+
+    private static int indexOf(char wanted, byte[] bytes, int from) {
+        int at = from;
+        while (at < bytes.length && bytes[at] != wanted) {
+            at++;
+        }
+        return at;
     }
 
     /** Returns the name of a shard's Raft group. */

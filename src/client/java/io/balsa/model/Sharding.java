@@ -11,9 +11,12 @@ import java.util.stream.Stream;
 /** What the log of a group says about shards, from format level 5 on.
  * @param layouts in the main group, those of all sets in the order in which they were placed
  * @param drained in the main group, the members that get no shards
- * @param order in a shard, the order that it carries out */
+ * @param order in a shard, the order that it carries out
+ * @param removed in the main group, the sets that no longer exist
+ */
 @InternalApi
-public record Sharding(List<ShardLayout> layouts, List<NodeId> drained, Optional<ShardOrder> order) {
+public record Sharding(
+        List<ShardLayout> layouts, List<NodeId> drained, Optional<ShardOrder> order, List<RemovedSet> removed) {
     public static final Sharding NONE = ofMain(List.of(), List.of());
 
     /** The part of a node's memory and disk that the main group has beside shards. */
@@ -23,15 +26,16 @@ public record Sharding(List<ShardLayout> layouts, List<NodeId> drained, Optional
 
     public Sharding {
         layouts = List.copyOf(layouts);
+        removed = List.copyOf(removed);
         drained = List.copyOf(new TreeSet<>(drained));
     }
 
     public static Sharding ofMain(List<ShardLayout> layouts, List<NodeId> drained) {
-        return new Sharding(layouts, drained, Optional.empty());
+        return new Sharding(layouts, drained, Optional.empty(), List.of());
     }
 
     public static Sharding ofShard(ShardOrder order) {
-        return new Sharding(List.of(), List.of(), Optional.of(order));
+        return new Sharding(List.of(), List.of(), Optional.of(order), List.of());
     }
 
     /** Returns the layout of a set; empty until the set is placed. */
@@ -46,7 +50,15 @@ public record Sharding(List<ShardLayout> layouts, List<NodeId> drained, Optional
         return layouts.stream().anyMatch(layout -> layout.countOn(node) > 0);
     }
 
-    /** Returns the main group's part of a node's quotas. */
+    /** Returns the shards that a node has, or is to get. */
+    public List<String> groupsOn(NodeId node) {
+        Map<String, ShardLayout.Shard> shards = shards();
+        shards.values()
+                .removeIf(shard -> !shard.isOn(node) && !shard.wanted().nodes().contains(node));
+        return List.copyOf(shards.keySet());
+    }
+
+    /** Returns the main group's fixed part of a node's quotas; see {@link Allotment}. */
     public double shareOfMain() {
         return layouts.isEmpty() ? 1 : SHARE_OF_MAIN;
     }
@@ -66,14 +78,38 @@ public record Sharding(List<ShardLayout> layouts, List<NodeId> drained, Optional
         return shards;
     }
 
+    /** The same with other layouts and drained members. */
+    public Sharding with(List<ShardLayout> otherLayouts, List<NodeId> otherDrained) {
+        return new Sharding(otherLayouts, otherDrained, order, removed);
+    }
+
+    /** The same without these sets. */
+    public Sharding removing(List<RemovedSet> more) {
+        List<ShardSet> sets = more.stream().map(RemovedSet::set).toList();
+        return new Sharding(
+                layouts.stream().filter(layout -> !sets.contains(layout.set())).toList(),
+                drained,
+                order,
+                Stream.concat(removed.stream(), more.stream()).toList());
+    }
+
+    public boolean isRemoved(String set) {
+        return removed.stream().anyMatch(one -> one.set().name().equals(set));
+    }
+
+    /** Whether a set of this name has ever been placed. */
+    public boolean knows(String set) {
+        return layout(set).isPresent() || isRemoved(set);
+    }
+
     /** The same with one more set. */
     public Sharding placing(ShardLayout layout) {
-        return ofMain(Stream.concat(layouts.stream(), Stream.of(layout)).toList(), drained);
+        return with(Stream.concat(layouts.stream(), Stream.of(layout)).toList(), drained);
     }
 
     /** The same with other {@link #shards}. */
     public Sharding with(Map<String, ShardLayout.Shard> shards) {
-        return ofMain(
+        return with(
                 layouts.stream()
                         .map(layout ->
                                 layout.with(shard -> shards.get(layout.set().group(shard))))

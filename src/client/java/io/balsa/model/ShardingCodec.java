@@ -20,6 +20,9 @@ final class ShardingCodec {
         int bound = 2 * NUMBER
                 + bound(sharding.drained())
                 + sharding.order().map(order -> bound(order.nodes())).orElse(0);
+        for (RemovedSet removed : sharding.removed()) {
+            bound += 4 * NUMBER + removed.set().name().length();
+        }
         for (ShardLayout layout : sharding.layouts()) {
             bound += 4 * NUMBER
                     + layout.set().name().length()
@@ -42,6 +45,7 @@ final class ShardingCodec {
                         .sum();
     }
 
+    /** Leaves out the removed sets, which follow all that format level 5 has. */
     static void write(Sharding sharding, ByteBuffer out) {
         writeList(sharding.layouts(), ShardingCodec::writeLayout, out);
         writeList(sharding.drained(), ShardingCodec::writeNode, out);
@@ -52,21 +56,38 @@ final class ShardingCodec {
         return new Sharding(
                 readList(ShardingCodec::readLayout, in),
                 readList(ShardingCodec::readNode, in),
-                readList(ShardingCodec::readOrder, in).stream().findFirst());
+                readList(ShardingCodec::readOrder, in).stream().findFirst(),
+                List.of());
+    }
+
+    static void writeRemoved(RemovedSet removed, ByteBuffer out) {
+        writeSet(removed.set(), out);
+        EntryCodec.writeNumber(removed.withData() ? 1 : 0, out);
+    }
+
+    static RemovedSet readRemoved(ByteBuffer in) {
+        return new RemovedSet(readSet(in), EntryCodec.readNumber(in) != 0);
+    }
+
+    private static void writeSet(ShardSet set, ByteBuffer out) {
+        EntryCodec.writeText(set.name(), out);
+        EntryCodec.writeNumber(set.count(), out);
+        EntryCodec.writeNumber(set.replicas(), out);
+    }
+
+    private static ShardSet readSet(ByteBuffer in) {
+        return new ShardSet(EntryCodec.readText(in), (int) EntryCodec.readNumber(in), (int) EntryCodec.readNumber(in));
     }
 
     private static void writeLayout(ShardLayout layout, ByteBuffer out) {
-        EntryCodec.writeText(layout.set().name(), out);
-        EntryCodec.writeNumber(layout.set().count(), out);
-        EntryCodec.writeNumber(layout.set().replicas(), out);
+        writeSet(layout.set(), out);
         writeList(layout.shards(), ShardingCodec::writeShard, out);
         writeList(layout.founders().keySet(), ShardingCodec::writeNode, out);
         layout.founders().values().forEach(out::putLong);
     }
 
     private static ShardLayout readLayout(ByteBuffer in) {
-        ShardSet set =
-                new ShardSet(EntryCodec.readText(in), (int) EntryCodec.readNumber(in), (int) EntryCodec.readNumber(in));
+        ShardSet set = readSet(in);
         List<ShardLayout.Shard> shards = readList(ShardingCodec::readShard, in);
         SortedMap<NodeId, Long> founders = new TreeMap<>();
         readList(ShardingCodec::readNode, in).forEach(node -> founders.put(node, in.getLong()));

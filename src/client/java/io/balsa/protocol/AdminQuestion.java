@@ -58,6 +58,7 @@ public sealed interface AdminQuestion {
             case "SKIP" -> Optional.of(new Skip(in.number()));
             case "TRANSFER" -> Optional.of(new Transfer(in.flagged(ByteReader::text)));
             case "MEMBERS" -> Optional.of(ChangeMembers.read(in));
+            case "REMOVE_SHARDS" -> Optional.of(new RemoveShards(in.text(), in.flag(), in.flag()));
             case "MOVE_SHARDS" -> Optional.of(new MoveShards(texts(in), texts(in), in.flag()));
             default ->
                 Arrays.stream(Plain.values())
@@ -202,6 +203,23 @@ public sealed interface AdminQuestion {
                     .list(drain, ByteWriter::text)
                     .list(include, ByteWriter::text)
                     .flag(dryRun);
+        }
+    }
+
+    /**
+     * Asks the leader of the main group to remove a set of shards. It needs format level 6.
+     *
+     * @param withData whether the set may hold data, which is then lost
+     */
+    record RemoveShards(String set, boolean withData, boolean dryRun) implements AdminQuestion {
+        @Override
+        public boolean hasLargeAnswer() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.text("REMOVE_SHARDS").text(set).flag(withData).flag(dryRun);
         }
     }
 

@@ -39,7 +39,7 @@ public final class EncodedClient {
 
     /** Returns a client of the same machine whose commands belong to a session. */
     public EncodedClient in(KeptSession session) {
-        session.requireGroupOf(client);
+
         if (client instanceof MachineClient named) {
             BalsaClient inSession = session.machine(named.name());
             return new EncodedClient(client, inSession::submit, releases);

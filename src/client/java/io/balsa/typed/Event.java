@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import io.balsa.InternalApi;
 import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.Bookmarks;
 import io.balsa.typed.protocol.ReaderReply;
 import java.time.Instant;
 import java.util.Arrays;
@@ -19,20 +20,32 @@ import java.util.Optional;
  * @param value the record that the handler has given to {@code thenEmit}
  * @param dateMillis for Balsa's own use; see {@link #date}
  * @param source for Balsa's own use; see {@link #bookmark}
+ * @param shard the number of its shard, for the reader of a set; otherwise 0. Each shard has its own positions, indexes
+ *     and log time
+ * @param before for Balsa's own use; see {@link #bookmark}
  * @param <E> the type of the events
  */
-public record Event<E>(long position, long index, long time, int version, E value, long dateMillis, long source) {
+public record Event<E>(
+        long position,
+        long index,
+        long time,
+        int version,
+        E value,
+        long dateMillis,
+        long source,
+        int shard,
+        Bookmarks before) {
     @InternalApi
     public Event {}
 
     /** An event without a date, for example for a test. */
     public Event(long position, long index, long time, int version, E value) {
-        this(position, index, time, version, value, ReaderReply.NO_DATE, Bookmark.NO_SOURCE);
+        this(position, index, time, version, value, ReaderReply.NO_DATE, Bookmark.NO_SOURCE, 0, Bookmarks.CONFIRMED);
     }
 
     /** An event with a date, for example for a test. */
     public Event(long position, long index, long time, int version, E value, Instant date) {
-        this(position, index, time, version, value, date.toEpochMilli(), Bookmark.NO_SOURCE);
+        this(position, index, time, version, value, date.toEpochMilli(), Bookmark.NO_SOURCE, 0, Bookmarks.CONFIRMED);
     }
 
     /** Returns the date at which it was emitted. It may be empty if the cluster was below format level 6 then. */
@@ -41,11 +54,29 @@ public record Event<E>(long position, long index, long time, int version, E valu
     }
 
     /**
-     * Returns the text that a reader stores to go on after this event, at most 32 characters of ASCII. Unlike the
-     * position, every other state machine, shard and cluster refuses it. It stays valid through a restore.
+     * Returns the text that a reader stores to go on after this event, at most 32 characters of ASCII. For the reader
+     * of a set it covers all shards, and has up to 33 characters for each. Unlike the position, every other state
+     * machine, shard and cluster refuses it. It stays valid through a restore.
      */
     public String bookmark() {
-        return new Bookmark(position, source).toString();
+        return bookmarks().toString();
+    }
+
+    @InternalApi
+    public Bookmarks bookmarks() {
+        return before.with(shard, new Bookmark(position, source));
+    }
+
+    /** Returns this event as one of a shard, for a reader that has got so far in the other shards. */
+    @InternalApi
+    public Event<E> in(int ownShard, Bookmarks others) {
+        return new Event<>(position, index, time, version, value, dateMillis, source, ownShard, others);
+    }
+
+    @InternalApi
+    @Override
+    public Bookmarks before() {
+        return before;
     }
 
     @InternalApi
@@ -72,10 +103,10 @@ public record Event<E>(long position, long index, long time, int version, E valu
     }
 
     private List<Object> compared() {
-        return Arrays.asList(position, index, time, version, value);
+        return Arrays.asList(position, index, time, version, value, shard);
     }
 
     <T> Event<T> with(T other) {
-        return new Event<>(position, index, time, version, other, dateMillis, source);
+        return new Event<>(position, index, time, version, other, dateMillis, source, shard, before);
     }
 }

@@ -1,25 +1,17 @@
 package io.balsa.typed;
 
 import io.balsa.InternalApi;
-import io.balsa.client.BalsaClient;
-import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
-import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.threads.Waits;
 import io.balsa.typed.protocol.Bookmark;
-import java.io.IOException;
+import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /**
  * The events of a typed machine for one named reader, each once and in order, from {@link TypedClient#events}. It
- * continues when leaders change or nodes fail.
+ * continues when leaders change or nodes fail. The events of a set are in order within each shard.
  *
  * <p>Prefer {@link io.balsa.coordination.EventReader}, because this class has two traps. {@link #next} goes on after
  * the events that it has returned, and a confirmation includes all earlier events. So a loop that catches an exception
@@ -32,41 +24,10 @@ import java.util.function.Supplier;
  * @param <E> the type of the events
  */
 public final class EventSubscription<E> implements AutoCloseable {
+    private final EventFeed<E> feed;
 
-    private final BalsaClient client;
-    private final ReaderRequests requests;
-    private final String reader;
-    private final Supplier<CompletionStage<Long>> register;
-    private final Decoder<E> decoder;
-    private final Confirmations confirmations;
-    private final AtomicLong reportedUnreadable = new AtomicLong();
-
-    /** Has the position after which this subscription begins. */
-    private CompletableFuture<Long> registered;
-
-    /** The stage of the last {@link #next}. Its events count as read only if it has completed with them. */
-    private CompletableFuture<List<Event<E>>> stage = CompletableFuture.completedFuture(List.of());
-
-    /** The position of the last event that was read before that stage; 0 before the first. */
-    private Bookmark read = new Bookmark(0, Bookmark.NO_SOURCE);
-
-    private boolean closed;
-
-    /** Makes an event from the name of its record, a blank, and the record. */
-    @InternalApi
-    public interface Decoder<E> {
-        E decode(byte[] event) throws IOException;
-    }
-
-    /** @param register adds the reader, and returns the position after which it goes on */
-    EventSubscription(BalsaClient client, String reader, Supplier<CompletionStage<Long>> register, Decoder<E> decoder) {
-        this.client = client;
-        this.requests = new ReaderRequests(client);
-        this.reader = reader;
-        this.register = register;
-        this.decoder = decoder;
-        this.confirmations = new Confirmations(client, position -> requests.confirm(reader, position));
-        this.registered = register.get().toCompletableFuture();
+    EventSubscription(EventFeed<E> feed) {
+        this.feed = feed;
     }
 
     /**
@@ -77,98 +38,18 @@ public final class EventSubscription<E> implements AutoCloseable {
      * @return fails with a {@link RefusedException} when the machine emits no events, the reader was removed, the
      *     cluster does not have the reader's position, or the next event is not of this subscription's type. No event
      *     is ever skipped. Fails with an {@link UnavailableException} when the reader could not be added, which the
-     *     next call tries again, and when the subscription or its client is closed
+     *     next call tries again, and when the subscription or its client is closed. For a set it also does so if
+     *     a shard does not answer at the end of the wait
      * @throws IllegalStateException when the stage of the last call is still waiting for events
      */
     public CompletionStage<List<Event<E>>> next(Duration wait) {
-        long until = Polling.endOf(wait);
-        CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
-        Bookmark last = replaceStage(fresh);
-        registration().whenComplete((begin, failure) -> {
-            if (failure == null) {
-                ask(new Bookmark(Math.max(begin, last.position()), last.source()), until, fresh);
-            } else {
-                Throwable cause = Waits.causeOf(failure);
-                fresh.completeExceptionally(
-                        cause instanceof OutcomeUnknownException
-                                ? new UnavailableException(cause.getMessage())
-                                : cause);
-            }
-        });
-        return fresh;
-    }
-
-    private synchronized Bookmark replaceStage(CompletableFuture<List<Event<E>>> fresh) {
-        if (!stage.isDone()) {
-            throw new IllegalStateException("the stage of an earlier next() is still waiting, and will get the next"
-                    + " events: wait for that stage, or cancel it");
-        }
-        List<Event<E>> taken = stage.isCompletedExceptionally() ? null : stage.join();
-        if (taken != null && !taken.isEmpty()) {
-            Event<E> last = taken.get(taken.size() - 1);
-            read = new Bookmark(last.position(), last.source());
-        }
-        stage = fresh;
-        return read;
+        return feed.next(wait);
     }
 
     /** Completes when the cluster knows the reader. It tries again if the last attempt has failed. */
     @InternalApi
-    public synchronized CompletionStage<Long> registration() {
-        if (closed) {
-            return CompletableFuture.failedFuture(closedException());
-        }
-        if (registered.isCompletedExceptionally()) {
-            registered = register.get().toCompletableFuture();
-        }
-        return registered;
-    }
-
-    private void ask(Bookmark after, long until, CompletableFuture<List<Event<E>>> result) {
-        if (result.isDone()) {
-            return;
-        }
-        long askedAt = System.nanoTime();
-        long wait = Math.max(0, Math.min(until - askedAt, Polling.LONGEST_QUERY.toNanos()));
-        requests.read(reader, after, Duration.ofNanos(wait))
-                .thenApply(this::decode)
-                .whenComplete((events, failure) -> {
-                    if (failure != null && !Polling.mayPass(client, failure)) {
-                        result.completeExceptionally(Waits.causeOf(failure));
-                    } else if (failure == null && !events.isEmpty()) {
-                        result.complete(events);
-                    } else if (System.nanoTime() - until >= 0) {
-                        result.complete(List.of());
-                    } else {
-                        Polling.again(client, askedAt, () -> ask(after, until, result));
-                    }
-                });
-    }
-
-    /** Returns the events before one that cannot be read, and fails when that one is the first. */
-    private List<Event<E>> decode(List<Event<byte[]>> encoded) {
-        List<Event<E>> events = new ArrayList<>(encoded.size());
-        try {
-            for (Event<byte[]> one : encoded) {
-                events.add(one.with(decoder.decode(one.value())));
-            }
-        } catch (IOException e) {
-            if (events.isEmpty()) {
-                throw unreadable(encoded.get(0), e);
-            }
-        }
-        return List.copyOf(events);
-    }
-
-    private RefusedException unreadable(Event<byte[]> event, IOException why) {
-        if (reportedUnreadable.getAndSet(event.position()) != event.position()) {
-            requests.reportStuck(reader, event.position(), "it cannot read the record: " + TypedClient.firstLine(why));
-        }
-        return new RefusedException(
-                Refusal.FAILED_QUERY,
-                "the event at position " + event.position() + " cannot be read (" + TypedClient.firstLine(why)
-                        + "); give the reader the records that version " + event.version()
-                        + " of the machine emits. The event is kept");
+    public CompletionStage<?> registration() {
+        return feed.registration();
     }
 
     /**
@@ -177,10 +58,23 @@ public final class EventSubscription<E> implements AutoCloseable {
      *
      * @return completes when the cluster has stored it, and fails as a command does. You need not wait for it: after an
      *     outage it is sent again, until the subscription is closed
-     * @throws IllegalArgumentException when the position is negative
+     * @throws IllegalArgumentException when the position is negative, or this is the subscription of a set
      */
     public CompletionStage<Void> confirm(long position) {
-        return confirmations.add(position);
+        if (feed instanceof SetEvents) {
+            throw new IllegalArgumentException("each shard has its own positions: pass the event to confirm");
+        }
+        return confirm(Bookmarks.of(new Bookmark(position, Bookmark.NO_SOURCE)));
+    }
+
+    /** Does {@link #confirm(long)} for an event and all that this subscription has returned before it, in any shard. */
+    public CompletionStage<Void> confirm(Event<E> event) {
+        return confirm(event.bookmarks());
+    }
+
+    @InternalApi
+    public CompletionStage<Void> confirm(Bookmarks handled) {
+        return feed.confirm(handled);
     }
 
     /**
@@ -189,16 +83,6 @@ public final class EventSubscription<E> implements AutoCloseable {
      */
     @Override
     public void close() {
-        CompletableFuture<List<Event<E>>> waiting;
-        synchronized (this) {
-            closed = true;
-            waiting = stage;
-        }
-        confirmations.close();
-        waiting.completeExceptionally(closedException());
-    }
-
-    private static UnavailableException closedException() {
-        return new UnavailableException("the subscription is closed");
+        feed.close();
     }
 }

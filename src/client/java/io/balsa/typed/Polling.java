@@ -51,4 +51,11 @@ final class Polling {
         return (cause instanceof UnavailableException || cause instanceof OutcomeUnknownException)
                 && !client.connection().isClosed();
     }
+
+    /** Returns a stage that has this value if the request fails for an outage. */
+    static <T> CompletionStage<T> orIfDown(BalsaClient client, CompletionStage<T> request, T value) {
+        return request.exceptionallyCompose(failure -> mayPass(client, failure)
+                ? CompletableFuture.completedFuture(value)
+                : CompletableFuture.failedFuture(failure));
+    }
 }

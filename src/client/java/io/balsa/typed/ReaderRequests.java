@@ -6,6 +6,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.Bookmarks;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.ReaderList;
 import io.balsa.typed.protocol.ReaderReply;
@@ -69,6 +70,20 @@ public final class ReaderRequests {
         }
     }
 
+    /**
+     * Returns a bookmark for each of so many shards.
+     *
+     * @throws RefusedException when they are of another number of shards
+     */
+    public static Bookmarks fitted(Bookmarks given, int count) {
+        return given.inShards(count)
+                .orElseThrow(() -> new RefusedException(
+                        Refusal.OUT_OF_RANGE,
+                        "the bookmark has " + given.all().size() + " positions instead of " + count
+                                + ", so it is that of another set or group, or was cut short. Give the whole bookmark"
+                                + " of an event, or 0. To move in one shard, change only its part between the commas"));
+    }
+
     /** Fails unless the reader exists. */
     public CompletionStage<Void> requireKnown(String reader) {
         return ask(reader, Long.MAX_VALUE, Duration.ZERO)
@@ -80,8 +95,8 @@ public final class ReaderRequests {
                 });
     }
 
-    /** Asks for the events after a position that none has, because each reply names the source. */
-    private CompletionStage<Void> requireSource(String reader, Bookmark bookmark) {
+    /** Fails for a bookmark of another source. It asks for events that do not exist, because each reply names it. */
+    public CompletionStage<Void> requireSource(String reader, Bookmark bookmark) {
         return bookmark.hasSource()
                 ? ask(reader, Long.MAX_VALUE, Duration.ZERO)
                         .thenAccept(applied -> requireSource(reply(applied), reader, bookmark))
@@ -153,7 +168,15 @@ public final class ReaderRequests {
 
     private static Event<byte[]> event(ReaderReply reply, Part part, byte[] bytes) {
         return new Event<>(
-                part.position(), part.index(), part.time(), part.version(), bytes, part.date(), reply.source());
+                part.position(),
+                part.index(),
+                part.time(),
+                part.version(),
+                bytes,
+                part.date(),
+                reply.source(),
+                0,
+                Bookmarks.CONFIRMED);
     }
 
     /** Does {@link TypedClient#removeReader}. */

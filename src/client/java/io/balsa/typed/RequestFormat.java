@@ -31,6 +31,7 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
                 throw new IllegalArgumentException(
                         type.getName() + " must be a record that implements either Command or Query");
             }
+            RoutingKeys.hasOne(type); // a wrong one fails now, and not when shards are first used
             return TypeArguments.of(type, isCommand ? Command.class : Query.class);
         }
     };

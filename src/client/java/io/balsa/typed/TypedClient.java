@@ -5,20 +5,30 @@ import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
+import io.balsa.client.Deferred;
 import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.PerShard;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.Bookmarks;
 import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The client of a {@link TypedMachine} or a {@link TypedDiskMachine}. It needs only the records of the commands and
@@ -30,18 +40,44 @@ import java.util.function.Function;
  */
 public final class TypedClient {
     private final BalsaClient client;
-    private final EncodedClient encoded;
+    private final Optional<String> set;
+    private final Deferred<PerShard<Group>> groups;
+    private final Optional<KeptSession> session;
     private final Codecs codecs;
     private final boolean hasStrictWaits;
 
     /** The newest position that {@link #readers} has returned, which therefore is one of this state machine. */
     private volatile long shownPosition;
 
-    private TypedClient(BalsaClient client, EncodedClient encoded, Codecs codecs, boolean hasStrictWaits) {
-        this.hasStrictWaits = hasStrictWaits;
-        this.client = client;
-        this.encoded = encoded;
+    /** The state machine in one group. */
+    private record Group(BalsaClient client, EncodedClient encoded, ReaderRequests readers) {
+        Group(BalsaClient client) {
+            this(client, new EncodedClient(client), new ReaderRequests(client));
+        }
+    }
+
+    private TypedClient(BalsaClient client, Optional<String> set, Codecs codecs) {
+        this.client = Objects.requireNonNull(client, "client");
+        this.set = set;
+        this.groups = Deferred.perShard(
+                client.connection(),
+                set,
+                shard -> new Group(
+                        set.isEmpty()
+                                ? client
+                                : machineName().<BalsaClient>map(shard::machine).orElse(shard)));
+        this.session = Optional.empty();
         this.codecs = Objects.requireNonNull(codecs, "codecs");
+        this.hasStrictWaits = false;
+    }
+
+    private TypedClient(TypedClient other, Optional<KeptSession> session, boolean hasStrictWaits) {
+        this.client = other.client;
+        this.set = other.set;
+        this.groups = other.groups;
+        this.session = session;
+        this.codecs = other.codecs;
+        this.hasStrictWaits = hasStrictWaits;
     }
 
     /** Asks the main machine of a node or connection, or the one that {@link BalsaClient#machine} has named. */
@@ -51,7 +87,24 @@ public final class TypedClient {
 
     /** Does {@link #of(BalsaClient)} for a machine that has other codecs than the default. */
     public static TypedClient of(BalsaClient client, Codecs codecs) {
-        return new TypedClient(client, new EncodedClient(Objects.requireNonNull(client, "client")), codecs, false);
+        return new TypedClient(client, Optional.empty(), codecs);
+    }
+
+    /**
+     * Asks the state machine of a set of {@code raft.shards}. Each request goes to the shard of its {@link RoutingKey},
+     * and one without a key is an {@link IllegalArgumentException}, except in {@link #readAll}. Readers get the events
+     * of all shards. This method does not block: the first request finds the set, and fails as unavailable if the
+     * cluster has not placed it within {@code raft.client.timeout}.
+     *
+     * @throws IllegalArgumentException when no set can have this name
+     */
+    public static TypedClient ofSet(BalsaClient cluster, String set) {
+        return ofSet(cluster, set, Codecs.jackson());
+    }
+
+    /** Does {@link #ofSet(BalsaClient, String)} for a state machine that has other codecs than the default. */
+    public static TypedClient ofSet(BalsaClient cluster, String set, Codecs codecs) {
+        return new TypedClient(cluster, Optional.of(set), codecs);
     }
 
     /**
@@ -59,10 +112,14 @@ public final class TypedClient {
      * learns of it after the session's time to live. A connection's own session ends only when the connection is
      * closed, or after {@code raft.session.expire-after} without a command.
      *
+     * <p>For a set, pass a session of the cluster. It follows the commands into their shards, with another id in each.
+     * When it is lost in one of them, it ends in all.
+     *
      * @throws IllegalArgumentException when the session was opened in another group than that of this client
      */
     public TypedClient in(KeptSession session) {
-        return new TypedClient(client, encoded.in(Objects.requireNonNull(session, "session")), codecs, hasStrictWaits);
+        Objects.requireNonNull(session, "session").requireGroupOf(client);
+        return new TypedClient(this, Optional.of(session), hasStrictWaits);
     }
 
     /**
@@ -71,7 +128,7 @@ public final class TypedClient {
      * the end of the wait. It needs format level 6.
      */
     public TypedClient withStrictWaits() {
-        return new TypedClient(client, encoded, codecs, true);
+        return new TypedClient(this, session, true);
     }
 
     /**
@@ -82,7 +139,34 @@ public final class TypedClient {
     public <R> CompletionStage<R> submit(Command<R> command) {
         RequestFormat<Object, R> format = formatOf(command);
         byte[] bytes = format.encode(command);
-        return encoded.submit(bytes, applied -> reply(format, bytes, unmarked(applied), true));
+        return route(
+                command,
+                bytes,
+                group -> submit(group, bytes, applied -> reply(format, bytes, unmarked(applied), true)));
+    }
+
+    private <R> CompletionStage<R> submit(Group group, byte[] command, Function<Applied, R> decode) {
+        if (session.isEmpty()) {
+            return group.encoded().submit(command, decode);
+        }
+        Function<KeptSession, CompletionStage<R>> inSession =
+                own -> group.encoded().in(own).submit(command, decode);
+        return set.isEmpty()
+                ? inSession.apply(session.get())
+                : session.get().in(group.client().connection()).send(command.length, inSession);
+    }
+
+    private <R> CompletionStage<R> route(Object request, byte[] bytes, Function<Group, CompletionStage<R>> send) {
+        if (set.isEmpty()) {
+            return send.apply(onlyGroup());
+        }
+        String key = RoutingKeys.of(request);
+        return groups.send(
+                bytes.length, all -> send.apply(all.get(all.set().orElseThrow().shardOf(key))));
+    }
+
+    private Group onlyGroup() {
+        return groups.known().orElseThrow().get(0);
     }
 
     private Applied unmarked(Applied applied) {
@@ -95,17 +179,37 @@ public final class TypedClient {
 
     /** Queries the machine. The answer includes every command that was acknowledged before. */
     public <R> CompletionStage<R> read(Query<R> query) {
-        return ask(query, client::read);
+        return ask(query, BalsaClient::read);
     }
 
     /** Does {@link #read(Query)} with another guarantee. */
     public <R> CompletionStage<R> read(Query<R> query, Consistency consistency) {
-        return ask(query, bytes -> client.read(bytes, consistency));
+        return ask(query, (group, bytes) -> group.read(bytes, consistency));
     }
 
     /** Does {@link #read(Query)} on any node whose state is at most so old; see {@link BalsaClient#read}. */
     public <R> CompletionStage<R> read(Query<R> query, Duration maxAge) {
-        return ask(query, bytes -> client.read(bytes, maxAge));
+        return ask(query, (group, bytes) -> group.read(bytes, maxAge));
+    }
+
+    /**
+     * Queries all shards of a set at once, and returns their answers in the order of the shards; or the one answer of a
+     * single group. It fails if any shard fails. Each answer includes every command that was acknowledged before, but
+     * together they are not one moment of the set.
+     */
+    public <R> CompletionStage<List<R>> readAll(Query<R> query) {
+        return readAll(query, Consistency.LINEARIZABLE);
+    }
+
+    /** Does {@link #readAll(Query)} with another guarantee. */
+    public <R> CompletionStage<List<R>> readAll(Query<R> query, Consistency consistency) {
+        RequestFormat<Object, R> format = formatOf(query);
+        byte[] bytes = format.encode(query);
+        return groups.send(
+                bytes.length,
+                all -> all.askAll(group -> group.client()
+                        .read(bytes, consistency)
+                        .thenApply(applied -> reply(format, bytes, applied, false))));
     }
 
     /**
@@ -117,7 +221,8 @@ public final class TypedClient {
     public <R> CompletionStage<R> await(Query<R> query, Duration wait) {
         RequestFormat<Object, R> format = formatOf(query);
         byte[] bytes = format.encode(query);
-        return encoded.await(bytes, wait, applied -> reply(format, bytes, applied, false));
+        return route(query, bytes, group -> group.encoded()
+                .await(bytes, wait, applied -> reply(format, bytes, applied, false)));
     }
 
     /**
@@ -131,7 +236,7 @@ public final class TypedClient {
      * @throws IllegalArgumentException when the name or the type does not fit
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type) {
-        return subscriptions(reader, type).apply(Bookmark.CONFIRMED);
+        return subscriptions(reader, type).apply(Bookmarks.CONFIRMED);
     }
 
     /**
@@ -145,7 +250,7 @@ public final class TypedClient {
         if (after < 0) {
             throw new IllegalArgumentException("no event has the position " + after + ": give 0 before the first");
         }
-        return subscriptions(reader, type).apply(new Bookmark(after, Bookmark.NO_SOURCE));
+        return subscriptions(reader, type).apply(Bookmarks.of(new Bookmark(after, Bookmark.NO_SOURCE)));
     }
 
     /**
@@ -156,29 +261,72 @@ public final class TypedClient {
      * @throws IllegalArgumentException when it is not such a text
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type, String bookmark) {
-        return subscriptions(reader, type).apply(Bookmark.parse(bookmark));
+        return subscriptions(reader, type).apply(Bookmarks.parse(bookmark));
     }
 
-    /** Checks the name and the type, and returns what subscribes after a bookmark. */
+    /**
+     * Checks the name and the type, and returns what subscribes after a bookmark. Once a group has known the reader, a
+     * later subscription does not add it again, which could skip events.
+     */
     @InternalApi
-    public <E> Function<Bookmark, EventSubscription<E>> subscriptions(String reader, Class<E> type) {
+    public <E> Function<Bookmarks, EventSubscription<E>> subscriptions(String reader, Class<E> type) {
         String name = new EffectRequest.RemoveReader(reader).reader();
         RecordFormats formats = RecordFormats.NONE.with(type, codecs, Codecs.Use.VALUE);
+        Set<Group> known = ConcurrentHashMap.newKeySet();
+        BiFunction<Group, Bookmark, GroupEvents<E>> inGroup = (group, after) -> new GroupEvents<>(
+                group.client(),
+                name,
+                () -> register(group, name, after, known),
+                event -> type.cast(formats.decode(event)));
         return after -> new EventSubscription<>(
-                client, name, () -> register(name, after), event -> type.cast(formats.decode(event)));
+                set.isEmpty()
+                        ? inGroup.apply(onlyGroup(), after.only())
+                        : new SetEvents<>(
+                                client,
+                                after,
+                                () -> checked(name, after, known.isEmpty())
+                                        .thenApply(all ->
+                                                all.map((shard, group) -> inGroup.apply(group, after.in(shard)))),
+                                known.isEmpty()));
     }
 
-    private CompletionStage<Long> register(String reader, Bookmark after) {
-        ReaderRequests requests = new ReaderRequests(client);
-        return !after.hasSource() && after.position() == shownPosition
-                ? requests.registerUnchecked(reader, after.position())
-                : requests.register(reader, after, false);
+    /** Refuses a foreign bookmark before any shard adds the reader, and keeps events for it. */
+    private CompletionStage<PerShard<Group>> checked(String reader, Bookmarks after, boolean isFirst) {
+        return groups.send(CompletableFuture::completedFuture).thenCompose(all -> {
+            Bookmarks fitted = ReaderRequests.fitted(after, all.count());
+            return isFirst
+                    ? all.askEach((shard, group) -> Polling.orIfDown(
+                                    client, group.readers().requireSource(reader, fitted.in(shard)), null))
+                            .thenApply(own -> all)
+                    : CompletableFuture.completedFuture(all);
+        });
     }
 
-    /** Returns the single requests of readers. */
+    private CompletionStage<Long> register(Group group, String reader, Bookmark after, Set<Group> known) {
+        ReaderRequests requests = group.readers();
+        CompletionStage<Void> exists =
+                known.contains(group) ? requests.requireKnown(reader) : CompletableFuture.completedFuture(null);
+        return exists.thenCompose(still -> !after.hasSource() && after.position() == shownPosition
+                        ? requests.registerUnchecked(reader, after.position())
+                        : requests.register(reader, after, false))
+                .thenApply(position -> {
+                    known.add(group);
+                    return position;
+                });
+    }
+
+    /** Does {@link ReaderRequests#reportStuck} in some shards, or in the only group. */
     @InternalApi
-    public ReaderRequests readerRequests() {
-        return new ReaderRequests(client);
+    public void reportStuck(String reader, IntPredicate shards, long position, String problem) {
+        groups.send(CompletableFuture::completedFuture).thenAccept(all -> IntStream.range(0, all.count())
+                .filter(shards)
+                .forEach(shard -> all.get(shard).readers().reportStuck(reader, position, problem)));
+    }
+
+    /** Returns the name of the set; empty for a single group. */
+    @InternalApi
+    public Optional<String> set() {
+        return set;
     }
 
     /** Returns the name of the state machine; empty for the main one. */
@@ -187,17 +335,22 @@ public final class TypedClient {
         return client instanceof MachineClient named ? Optional.of(named.name()) : Optional.empty();
     }
 
-    /** Returns the readers of the machine's events, and how far each is behind. */
+    /** Returns the readers of the machine's events, and how far each is behind. For a set the numbers are sums. */
     public CompletionStage<Readers> readers() {
-        return new ReaderRequests(client).list().thenApply(list -> {
-            shownPosition = list.newest();
-            return list;
-        });
+        return groups.send(all -> all.askAll(group -> group.readers().list()))
+                .thenApply(Readers::sumOf)
+                .thenApply(list -> {
+                    shownPosition = set.isEmpty() ? list.newest() : 0;
+                    return list;
+                });
     }
 
     /** Removes a reader, and the events that were kept only for it. Returns whether it has existed. */
     public CompletionStage<Boolean> removeReader(String reader) {
-        return new ReaderRequests(client).remove(reader);
+        String name = new EffectRequest.RemoveReader(reader).reader();
+        return groups.send(
+                        all -> all.changeEach((shard, group) -> group.readers().remove(name)))
+                .thenApply(existed -> existed.contains(true));
     }
 
     /** Returns the connection that this client uses. */
@@ -211,10 +364,11 @@ public final class TypedClient {
                 Objects.requireNonNull(request, "the command or query").getClass(), codecs);
     }
 
-    private <R> CompletionStage<R> ask(Query<R> query, Function<byte[], CompletionStage<Applied>> send) {
+    private <R> CompletionStage<R> ask(Query<R> query, BiFunction<BalsaClient, byte[], CompletionStage<Applied>> send) {
         RequestFormat<Object, R> format = formatOf(query);
         byte[] bytes = format.encode(query);
-        return send.apply(bytes).thenApply(applied -> reply(format, bytes, applied, false));
+        return route(query, bytes, group -> send.apply(group.client(), bytes)
+                .thenApply(applied -> reply(format, bytes, applied, false)));
     }
 
     private static <R> R reply(RequestFormat<?, R> format, byte[] request, Applied applied, boolean isCommand) {

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The settings {@code raft.shards} and {@code raft.zone}.
+/** The settings {@code raft.shards}, {@code raft.zone} and {@code raft.development}.
  * @param sets in the order of their names
  * @param zone empty for none */
 @InternalApi
-public record ShardSettings(List<ShardSet> sets, String zone) {
+public record ShardSettings(List<ShardSet> sets, String zone, boolean isDevelopment) {
     public static final String SECTION = "raft.shards";
     public static final String MACHINE = "state-machine";
 
@@ -39,7 +39,10 @@ public record ShardSettings(List<ShardSet> sets, String zone) {
             new TreeMap<>(section)
                     .forEach((name, value) -> set(reader, name, value).ifPresent(sets::add));
         }
-        ShardSettings settings = new ShardSettings(List.copyOf(sets), reader.read("raft.zone", ValueType.TEXT));
+        ShardSettings settings = new ShardSettings(
+                List.copyOf(sets),
+                reader.read("raft.zone", ValueType.TEXT),
+                reader.read("raft.development", ValueType.SWITCH));
         if (!settings.zone.isEmpty() && !NodeId.isOne(settings.zone)) {
             reader.reject("raft.zone", "must be up to 64 letters, digits, dots, dashes or underscores");
         }

@@ -46,15 +46,19 @@ public final class ShardPlacement {
         this.earlierShards = shards.size();
     }
 
-    /** Returns why a set cannot be placed on these nodes, and what to do; empty if it can. */
-    public static Optional<String> obstacle(ShardSet set, SortedMap<NodeId, String> zones) {
+    /**
+     * Returns why a set cannot be placed on these nodes, and what to do; empty if it can.
+     *
+     * @param least the fewest replicas that will do. Too few nodes for all replicas get one each
+     */
+    public static Optional<String> obstacle(ShardSet set, SortedMap<NodeId, String> zones, int least) {
         List<NodeId> without = zones.keySet().stream()
                 .filter(node -> zones.get(node).isEmpty())
                 .toList();
         Set<String> names = new TreeSet<>(zones.values());
-        if (zones.size() < set.replicas()) {
+        if (zones.size() < least) {
             return Optional.of("the only nodes are " + zones.keySet() + ". Add nodes until each replica has one");
-        } else if (without.isEmpty() && names.size() < set.replicas()) {
+        } else if (without.isEmpty() && names.size() < Math.min(set.replicas(), zones.size())) {
             return Optional.of("the only zones are " + names + ". Add zones until each replica has one, or name none");
         }
         return without.isEmpty() || without.size() == zones.size()
@@ -185,7 +189,7 @@ public final class ShardPlacement {
                 .thenComparingDouble(node -> loadOfZone.get(zones.get(node)))
                 .thenComparingLong(
                         node -> count(shard -> shard.contains(node) && !Collections.disjoint(shard, chosen)));
-        while (chosen.size() < replicas) {
+        while (chosen.size() < Math.min(replicas, zones.size())) {
             chosen.add(zones.keySet().stream()
                     .filter(node -> fits(node, chosen))
                     .min(order)
@@ -224,7 +228,7 @@ public final class ShardPlacement {
         List<NodeId> shard = shards.get(position);
         List<NodeId> successors = shards.subList(0, position).stream()
                 .filter(ledBy(shard.get(0)))
-                .map(other -> other.get(1))
+                .flatMap(other -> other.stream().skip(1).limit(1))
                 .toList();
         shard.subList(1, shard.size()).sort(Comparator.comparingInt(node -> Collections.frequency(successors, node)));
     }

@@ -147,7 +147,10 @@ public final class RaftMeters {
 
     private void replica() {
         replicaGauge("raft.state.used.bytes", "Size of the state, as the quota counts it", Replica::usedBytes);
-        replicaGauge("raft.state.quota.bytes", "The quota of the cluster; 0 for none", Replica::quotaBytes);
+        replicaGauge(
+                "raft.state.quota.bytes",
+                "The quota of the group, which may share it; 0 for none",
+                Replica::quotaBytes);
         replicaGauge("raft.sessions", "Open sessions", Replica::sessions);
         replicaGauge(
                 "raft.agreed.index",

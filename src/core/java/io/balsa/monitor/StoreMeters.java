@@ -22,7 +22,10 @@ final class StoreMeters {
         this.registry = registry;
         this.tags = tags;
         gauge("raft.store.used.bytes", "Size of the state on disk, as its quota counts it", StoreStatus::usedBytes);
-        gauge("raft.store.quota.bytes", "The quota on disk of the cluster; 0 for none", StoreStatus::quotaBytes);
+        gauge(
+                "raft.store.quota.bytes",
+                "The quota on disk of the group, which may share it; 0 for none",
+                StoreStatus::quotaBytes);
         gauge("raft.store.table.bytes", "Size of the engine's tables on this node", StoreStatus::tableBytes);
         gauge("raft.store.memory.bytes", "Memory of the engine's caches and buffers", StoreStatus::memoryBytes);
         gauge("raft.store.compaction.bytes", "What the engine has yet to rewrite", StoreStatus::compactionBytes);

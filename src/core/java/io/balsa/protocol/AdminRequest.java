@@ -39,6 +39,8 @@ public sealed interface AdminRequest extends RaftMessage {
             return new ChangeMembers(target, request, replyTo, change.members());
         } else if (question instanceof AdminQuestion.MoveShards move) {
             return new MoveShards(target, request, replyTo, move.drain(), move.include(), move.dryRun());
+        } else if (question instanceof AdminQuestion.RemoveShards removal) {
+            return new RemoveShards(target, request, replyTo, removal.set(), removal.withData(), removal.dryRun());
         } else if (question instanceof AdminQuestion.OfGroup shard) {
             return of(shard.question(), new Target(target.cluster(), shard.group()), request, replyTo);
         }
@@ -118,6 +120,15 @@ public sealed interface AdminRequest extends RaftMessage {
             include = List.copyOf(include);
         }
     }
+
+    /**
+     * Asks the leader to remove a set; answered by an {@link AdminReply.ShardList} of its shards, or refused by {@link
+     * AdminReply.Begun}.
+     */
+    @InternalApi
+    record RemoveShards(
+            Target target, long request, ActorRef<AdminReply> replyTo, String set, boolean withData, boolean dryRun)
+            implements AdminRequest {}
 
     /** Makes this follower replace its state by the leader's; answered by {@link AdminReply.Begun}. */
     record Refill(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}

@@ -2,6 +2,7 @@ package io.balsa.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
+import io.balsa.model.Allotment;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
@@ -84,6 +85,7 @@ public record Hello(
      * @param diverged true if this process, as a learner, has built another state than the voters
      * @param skipCauses of the skipped commands, if any is known
      * @param wallMillis its clock in ms since 1970, if one of its state machines may keep the date
+     * @param quotaOffer only from a node with shards; versions before 1.2.0 do not send it
      */
     public record Replica(
             long quotaBytes,
@@ -101,7 +103,8 @@ public record Hello(
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<MachineCode.Schema>> schemas,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> diverged,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<SkipCause>> skipCauses,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> wallMillis) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> wallMillis,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuotaOffer> quotaOffer) {
         /** The replica of a node that declares no shards. */
         public Replica(
                 long quotaBytes,
@@ -125,6 +128,7 @@ public record Hello(
                     versions,
                     diskQuota,
                     machines,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
@@ -162,6 +166,10 @@ public record Hello(
             sets = List.copyOf(sets);
             stored = List.copyOf(stored);
             led = List.copyOf(led);
+        }
+
+        public long limit(Allotment.Resource resource) {
+            return resource.of(quotaBytes, diskQuotaBytes);
         }
 
         public Optional<SetMachine> machineOf(ShardSet set) {

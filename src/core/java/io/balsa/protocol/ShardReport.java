@@ -2,6 +2,7 @@ package io.balsa.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
+import io.balsa.model.Allotment.Resource;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardOrder;
@@ -98,5 +99,9 @@ public record ShardReport(
         return order.nodes().stream()
                 .filter(one -> !voters.contains(one) || silent.contains(one))
                 .toList();
+    }
+
+    public long used(Resource resource) {
+        return resource.of(usedBytes, diskBytes);
     }
 }

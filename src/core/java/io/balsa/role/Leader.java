@@ -188,7 +188,8 @@ final class Leader extends Role implements Replica.Proposer {
         if (refusal.isPresent() || payloads.isEmpty()) {
             return refuseClient(request, refusal.orElse(Reason.UNSUPPORTED));
         }
-        if (!upkeep.prepareForCommands() || !proposals.append(request, payloads)) {
+        boolean awaitsRoom = upkeep.awaitsRoom(payloads, proposals.unappliedBytes());
+        if (!upkeep.prepareForCommands() || !proposals.append(request, payloads, awaitsRoom)) {
             return refuseClient(request, Reason.BUSY);
         }
         advanceCommit();
@@ -347,6 +348,11 @@ final class Leader extends Role implements Replica.Proposer {
     @Override
     public boolean mayReconfigure() {
         return reconfiguration.isIdle();
+    }
+
+    @Override
+    public boolean mayChangeAllotment() {
+        return reconfiguration.isBetweenSteps();
     }
 
     @Override

@@ -29,7 +29,7 @@ record Assignment(
         first.keySet().retainAll(shard.settled().nodes());
         boolean isFounder = shard.settled().revision() == 0 && first.containsKey(node.nodeId());
         boolean mayFound = isFounder
-                && first.size() == layout.set().replicas()
+                && first.size() == shard.settled().nodes().size()
                 && Objects.equals(layout.founders().get(node.nodeId()), map.storageId());
         if (!mayFound) { // any of the new nodes may lead by the time this one starts
             shard.order().nodes().stream()

@@ -8,7 +8,6 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import io.balsa.role.Environment;
 import io.balsa.role.Hosting;
-import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
 import io.balsa.role.peer.Links;
 import io.balsa.startup.GroupDispatchers;
@@ -38,9 +37,11 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
 
     /** A node that declares no shards runs only the main group, which may still have to move those of others. */
     public Behavior<RaftMessage> behavior() {
-        return shards.declared().machines().isEmpty()
-                ? RaftNode.create(node, hostingOfMain("raft", List.of(), map -> {}))
-                : ShardHost.create(this);
+        if (shards.declared().machines().isEmpty()) {
+            return RaftNode.create(node, hostingOfMain("raft", List.of(), map -> {}));
+        }
+        node.engines().shareMemory(node.settings().store().memoryBytes());
+        return ShardHost.create(this);
     }
 
     private Hosting hostingOfMain(String section, List<String> storedSets, Consumer<ShardMap> listener) {
@@ -77,10 +78,7 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
         stored().check(shard.set(), shard.group());
         machine.recordIn(shard.group());
         return stored().folder(shard.group())
-                .setUp(
-                        shard,
-                        machine.isKeyValues(),
-                        RaftNode.options(GroupSettings.ofShard(node.settings(), shard, false), node.random()));
+                .setUp(shard, machine.isKeyValues(), RaftNode.options(settingsOf(shard, false), node.random()));
     }
 
     /** Returns the server for a folder, with a new state machine. */
@@ -90,7 +88,12 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
                 dispatchers.apply(shard.group()),
                 (server, others, applied) -> new ShardReplica(server, applied, local),
                 Optional.of(local::hear));
-        return Behaviors.setup(context -> RaftNode.create(ofShard(shard, claim.founder(), local.view()), hosting));
+        return Behaviors.setup(context -> RaftNode.create(ofShard(shard, claim.founder(), local), hosting));
+    }
+
+    private Settings settingsOf(Assignment shard, boolean founder) {
+        return GroupSettings.ofShard(
+                node.settings(), shard, founder, shards.declared().sets().size());
     }
 
     private Environment ofMain(Settings settings) {
@@ -108,15 +111,15 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
                 node.engines());
     }
 
-    private Environment ofShard(Assignment shard, boolean founder, NodeView view) {
+    private Environment ofShard(Assignment shard, boolean founder, LocalShard local) {
         return new Environment(
-                GroupSettings.ofShard(node.settings(), shard, founder),
+                settingsOf(shard, founder),
                 disks.open(shard.group()),
                 new GroupLinks(node.links(), false),
                 node.nanos(),
                 node.random(),
-                NamedMachines.of(shards.declared().machines().get(shard.set()).create(shard.group())),
-                view,
+                NamedMachines.of(local.createMachine()),
+                local.view(),
                 node.observer().ofShard(shard.group()),
                 Trace.NONE,
                 node.wallMillis(),

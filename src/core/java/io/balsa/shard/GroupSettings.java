@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Derives the settings of each group from those of its node. The node's limits of memory and disk are divided,
- * as {@link Sharding#shareOfShard} says. Quotas stay whole here, because the server divides them anew after
- * each move. No part is smaller than a server needs, so with many shards the sum exceeds the node's limit.
+ * Derives the settings of each group from those of its node. Buffers are divided as if the node had all shards, so they
+ * stay right when it gets more. The limits of the log on disk follow {@link Sharding#shareOfShard}. Quotas stay whole,
+ * because the groups share them. No part is smaller than a server needs, so with many shards the sum exceeds the node's
+ * limit.
  */
 final class GroupSettings {
     private static final long MIB = 1 << 20;
@@ -18,19 +19,21 @@ final class GroupSettings {
 
     private final Settings node;
     private final double share;
+    private final double shareOfMemory;
 
-    private GroupSettings(Settings node, double share) {
+    private GroupSettings(Settings node, double share, double shareOfMemory) {
+        this.shareOfMemory = shareOfMemory;
         this.node = node;
         this.share = share;
     }
 
     static Settings ofMain(Settings node) {
-        return new GroupSettings(node, Sharding.SHARE_OF_MAIN)
+        return new GroupSettings(node, Sharding.SHARE_OF_MAIN, Sharding.SHARE_OF_MAIN)
                 .of(node.group(), node.dataDir(), node.bootstrap(), node.membership());
     }
 
     /** Its order gives a shard its priority; {@code raft.priority} is only for the main group. */
-    static Settings ofShard(Settings node, Assignment shard, boolean founder) {
+    static Settings ofShard(Settings node, Assignment shard, boolean founder, int sets) {
         Settings.Membership usual = node.membership();
         Settings.Membership membership = new Settings.Membership(
                 !founder,
@@ -43,7 +46,10 @@ final class GroupSettings {
                 usual.listenBeforeFounding());
         Configuration members =
                 Configuration.of(shard.at(Map.of(node.nodeId(), node.address())).first());
-        return new GroupSettings(node, shard.share())
+        return new GroupSettings(
+                        node,
+                        shard.share(),
+                        (1 - Sharding.SHARE_OF_MAIN) / sets / shard.set().count())
                 .of(shard.group(), folder(node, shard.group()), members, membership);
     }
 
@@ -76,8 +82,8 @@ final class GroupSettings {
     private Settings.Storage part(Settings.Storage all) {
         return new Settings.Storage(
                 all.sync(),
-                (int) part(all.segmentBytes(), MIB),
-                part(all.reuseBytes(), MIB),
+                (int) partOfDisk(all.segmentBytes()),
+                partOfDisk(all.reuseBytes()),
                 part(all.tailBytes(), MIB),
                 buffer(all.maxUnsyncedBytes()),
                 all.fullRetry());
@@ -104,17 +110,17 @@ final class GroupSettings {
 
     private Settings.Snapshots part(Settings.Snapshots all) {
         return new Settings.Snapshots(
-                part(all.minLogBytes(), MIB),
+                partOfDisk(all.minLogBytes()),
                 all.expansionFactor(),
-                part(all.maxLogBytes(), MIB),
+                partOfDisk(all.maxLogBytes()),
                 all.maxLogEntries(),
-                part(all.retainBytes(), MIB),
+                partOfDisk(all.retainBytes()),
                 all.retainEntries(),
                 all.keep(),
                 all.chunkBytes(),
                 all.maxInFlight(),
                 all.retry(),
-                part(all.writeRate(), MIB));
+                partOfDisk(all.writeRate()));
     }
 
     private Settings.Store part(Settings.Store all) {
@@ -130,7 +136,11 @@ final class GroupSettings {
 
     /** A part is never larger than the whole, so 0 for "no limit" stays 0. */
     private long part(long whole, long least) {
-        return Math.min(whole, Math.max(least, (long) (whole * share)));
+        return Math.min(whole, Math.max(least, (long) (whole * shareOfMemory)));
+    }
+
+    private long partOfDisk(long whole) {
+        return Math.min(whole, Math.max(MIB, (long) (whole * share)));
     }
 
     /** Returns a part that has room for the largest command beside others. */

@@ -1,5 +1,7 @@
 package io.balsa.shard;
 
+import io.balsa.machine.StateMachine;
+import io.balsa.model.Allotment;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardOrder;
 import io.balsa.monitor.RaftEventCounts;
@@ -7,10 +9,12 @@ import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.NodeView;
+import io.balsa.role.replica.QuotaPool;
 import io.balsa.trace.RaftEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** One shard on this node, from a start of its server to its end. Any thread may read it. */
 final class LocalShard {
@@ -20,6 +24,8 @@ final class LocalShard {
     private volatile Assignment saved;
     private volatile Optional<Reported> last = Optional.empty();
     private volatile boolean full;
+    private volatile Optional<StateMachine> machine = Optional.empty();
+    private volatile BooleanSupplier emptiness = () -> false;
 
     /** @param at monotonic, ns */
     private record Reported(ShardReport report, boolean leads, FormerReplica.Fate fate, long at) {}
@@ -35,6 +41,29 @@ final class LocalShard {
 
     RaftEventCounts events() {
         return events;
+    }
+
+    QuotaPool pool(Allotment.Resource resource) {
+        return all.quota(resource);
+    }
+
+    /** Whether the state is known to hold no data. It may be asked after the server has stopped. */
+    boolean isEmpty() {
+        return emptiness.getAsBoolean();
+    }
+
+    void isEmptyWhen(BooleanSupplier test) {
+        emptiness = test;
+    }
+
+    /** Creates the state machine of this start. */
+    StateMachine createMachine() {
+        machine = Optional.of(all.declared().machines().get(saved.set()).create(saved.group()));
+        return machine.get();
+    }
+
+    Optional<StateMachine> machine() {
+        return machine;
     }
 
     boolean isFull() {

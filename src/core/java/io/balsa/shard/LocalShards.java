@@ -2,13 +2,17 @@ package io.balsa.shard;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
+import io.balsa.model.Allotment.Resource;
+import io.balsa.model.Decisions;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.ShardReport;
 import io.balsa.role.NodeView;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +34,7 @@ public final class LocalShards {
     private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private final KeptFolders keptFolders = new KeptFolders();
+    private final Map<Resource, NodeQuota> quotas = new EnumMap<>(Resource.class);
     private volatile ShardMap map = ShardMap.EMPTY;
 
     /** The shards that have last settled on other nodes. A folder of one may be of an abandoned history. */
@@ -39,6 +44,11 @@ public final class LocalShards {
         this.settings = settings;
         this.declared = declared;
         this.nanos = nanos;
+        Stream.of(Resource.values()).forEach(resource -> quotas.put(resource, new NodeQuota(settings, resource)));
+    }
+
+    NodeQuota quota(Resource resource) {
+        return quotas.get(resource);
     }
 
     public NodeShards declared() {
@@ -133,7 +143,9 @@ public final class LocalShards {
         return positions.containsKey(group);
     }
 
-    void follow(ShardMap newest) {
+    /** @param sizes the last report of each shard whose sizes were those of its whole log */
+    void follow(ShardMap newest, Map<String, ShardReport> sizes, Decisions ofMain) {
+        quotas.values().forEach(quota -> quota.follow(newest, sizes, ofMain, running.keySet()));
         if (!newest.sharding().equals(map.sharding())) {
             Map<String, ShardLayout.Shard> all = newest.sharding().shards();
             all.values().removeIf(shard -> shard.settled().nodes().contains(settings.nodeId()));
@@ -162,5 +174,21 @@ public final class LocalShards {
     /** Returns the views of the shards that run here. */
     public Stream<NodeView> views() {
         return running.values().stream().map(LocalShard::view);
+    }
+
+    /** Returns the state machine of a shard that runs here, for a test. Only its applier may call it. */
+    public Optional<StateMachine> machineOf(String group) {
+        return Optional.ofNullable(running.get(group)).flatMap(LocalShard::machine);
+    }
+
+    /**
+     * Returns how large each shard could grow if no other group did: on disk if it has state there, else on the heap.
+     */
+    public Map<String, Long> ceilings() {
+        Map<String, Long> ceilings = new TreeMap<>();
+        map.leaders().forEach((group, report) -> quota(report.diskBytes() > 0 ? Resource.DISK : Resource.HEAP)
+                .ceilingOf(report)
+                .ifPresent(bytes -> ceilings.put(group, bytes)));
+        return ceilings;
     }
 }

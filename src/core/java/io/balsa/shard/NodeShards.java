@@ -11,10 +11,11 @@ import java.util.Map;
  *
  * @param machines the state machine of each set
  * @param zone the nodes of one zone may fail together; empty for none
+ * @param isDevelopment whether too few nodes for all replicas raise no alarm
  */
 @InternalApi
-public record NodeShards(Map<ShardSet, ShardMachine> machines, String zone) {
-    public static final NodeShards NONE = new NodeShards(Map.of(), "");
+public record NodeShards(Map<ShardSet, ShardMachine> machines, String zone, boolean isDevelopment) {
+    public static final NodeShards NONE = new NodeShards(Map.of(), "", false);
 
     public NodeShards {
         machines = Map.copyOf(machines);

@@ -5,6 +5,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.Alarm;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The warnings that a server of the main group raises about the places of all shards. */
-record PlacementAlarms(ShardMap map) {
+record PlacementAlarms(ShardMap map, NodeShards own) {
+    static final String MORE_REPLICAS = "run client.sh shard balance when there are enough nodes";
     static final String SAME_CODE =
             "start all nodes with the same code and raft.shards, and make any change a new version";
 
@@ -23,8 +25,8 @@ record PlacementAlarms(ShardMap map) {
         Stream<String> blocked = map.leaders().values().stream()
                 .flatMap(
                         leader -> leader.obstacle().map(reason -> leader.group() + " cannot move: " + reason).stream());
-        Stream<String> misplaced =
-                Stream.of(unplaced.stream(), blocked, sharedZones()).flatMap(problems -> problems);
+        Stream<String> misplaced = Stream.of(unplaced.stream(), blocked, sharedZones(), underplaced(), removed())
+                .flatMap(problems -> problems);
         return Stream.concat(
                         warning(
                                 Alarm.SHARD_PLACEMENT,
@@ -35,6 +37,22 @@ record PlacementAlarms(ShardMap map) {
                                 map.sharding().sets().stream().flatMap(this::otherCode),
                                 SAME_CODE))
                 .toList();
+    }
+
+    private Stream<String> underplaced() {
+        List<String> groups = map.underplaced(own);
+        return map.sharding().sets().stream()
+                .filter(set -> !Collections.disjoint(set.groups(), groups))
+                .map(set -> "shards of " + set.name() + " have fewer than " + set.replicas() + " replicas: "
+                        + MORE_REPLICAS);
+    }
+
+    private Stream<String> removed() {
+        return own.sets().stream()
+                .map(ShardSet::name)
+                .filter(map.sharding()::isRemoved)
+                .map(set ->
+                        "the set " + set + " was removed: delete it from raft.shards, and give a new set another name");
     }
 
     private Stream<String> sharedZones() {

@@ -59,8 +59,8 @@ public record ShardHealth(LocalShards shards, long maxLag) {
         return switch (check) {
             case LEADER -> shards.leaderless().stream().map(group -> group + " has no leader");
             case MEMBER ->
-                shards.map().underplaced().stream()
-                        .map(group -> group + " has too few replicas: run client.sh shard balance");
+                shards.map().underplaced(shards.declared()).stream()
+                        .map(group -> group + " has too few replicas: " + PlacementAlarms.MORE_REPLICAS);
             case ADMITTED, APPLIED -> behind().map(group -> "it has not caught up with the leader of " + group);
             case REPLICA, ALARMS, PROGRESS ->
                 reports().flatMap(report -> report.alarms().stream()

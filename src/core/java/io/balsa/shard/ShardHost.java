@@ -2,6 +2,7 @@ package io.balsa.shard;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.model.RemovedSet;
 import io.balsa.model.ShardLayout;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
@@ -12,6 +13,7 @@ import io.balsa.protocol.Rpc;
 import io.balsa.role.RaftNode;
 import io.balsa.threads.ActorLog;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +46,8 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private final Set<String> declared;
     private final Map<String, ActorRef<RaftMessage>> running = new LinkedHashMap<>();
     private final Map<String, ActorRef<ShardSupervisor.Command>> supervisors = new LinkedHashMap<>();
+
+    private final Set<String> removed = new HashSet<>();
 
     /** The last map of which all supervisors have been told. */
     private ShardMap followed = ShardMap.EMPTY;
@@ -93,7 +97,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
         ActorRef<RaftMessage> shard = running.get(group);
         if (shard != null) {
             shard.tell(message);
-        } else if (!declared.contains(group)) {
+        } else if (!declared.contains(group) || (removed.contains(group) && message instanceof ClientRequest)) {
             main.tell(message);
         } else {
             new AbsentShard(servers.shards(), group).answer(message);
@@ -101,9 +105,17 @@ public final class ShardHost extends AbstractBehavior<Object> {
         return this;
     }
 
+    private void discard(RemovedSet set) {
+        removed.addAll(set.set().groups());
+        set.set().groups().stream()
+                .filter(supervisors::containsKey)
+                .forEach(group -> supervisors.get(group).tell(new ShardSupervisor.Discard(set)));
+    }
+
     private Behavior<Object> onCommitted(ShardMap map) {
         if (!map.sharding().equals(followed.sharding()) || !map.members().equals(followed.members())) {
             followed = map;
+            map.sharding().removed().forEach(this::discard);
             map.sharding().layouts().forEach(layout -> assign(map, layout));
         }
         map.sharding().shards().forEach((group, shard) -> {

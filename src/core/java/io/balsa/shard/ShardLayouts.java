@@ -2,8 +2,10 @@ package io.balsa.shard;
 
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
+import io.balsa.model.Allotment;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.model.RemovedSet;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
@@ -14,10 +16,12 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.replica.Answers;
 import io.balsa.role.replica.PeerReplicas;
 import io.balsa.role.replica.Placement;
+import io.balsa.role.replica.QuotaPool;
 import io.balsa.role.state.Node;
 import io.balsa.storage.FolderRefusedException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +48,7 @@ final class ShardLayouts implements Placement {
     private final Host host;
     private final Map<ShardSet, String> loggedObstacles = new HashMap<>();
     private final ShardMoves moves = new ShardMoves();
+    private final SetRemoval.FreshSizes freshSizes = new SetRemoval.FreshSizes();
     private final Map<String, ShardReport> lastReports = new HashMap<>();
 
     /** The last report of each shard whose sizes were those of its whole log. */
@@ -54,6 +59,12 @@ final class ShardLayouts implements Placement {
 
     /** Why the last round has not placed some sets, if this server has led it. */
     private final List<String> unplaced = new ArrayList<>();
+
+    /** The removed sets whose folders this process has looked for. */
+    private final Set<ShardSet> searched = new HashSet<>();
+
+    /** Whether the state machine fails on a command, so that the state keeps its size. */
+    private boolean isPoisoned;
 
     private List<Alarm> alarms = List.of();
 
@@ -98,8 +109,7 @@ final class ShardLayouts implements Placement {
         Stream<ShardSet> forgotten = map.heard().stream()
                 .map(map.declared()::get)
                 .flatMap(member -> member.sets().stream()
-                        .filter(set -> member.stored().contains(set.name())
-                                && newest().layout(set.name()).isEmpty()));
+                        .filter(set -> member.stored().contains(set.name()) && !newest().knows(set.name())));
         return Optional.of(Stream.concat(newest().sets().stream(), forgotten)
                         .distinct()
                         .toList())
@@ -109,6 +119,20 @@ final class ShardLayouts implements Placement {
     @Override
     public double share() {
         return newest().shareOfMain();
+    }
+
+    @Override
+    public Optional<QuotaPool> pool(Allotment.Resource resource) {
+        return host.declaresShards() || !newest().layouts().isEmpty()
+                ? Optional.of(host.shards().quota(resource))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<Alarm> quotaWarning() {
+        return Stream.of(Allotment.Resource.values())
+                .flatMap(resource -> host.shards().quota(resource).warning().stream())
+                .findFirst();
     }
 
     @Override
@@ -128,10 +152,12 @@ final class ShardLayouts implements Placement {
      */
     @Override
     public void tick(List<Alarm> raised) {
-        isDue = host.declaresShards() || !newest().layouts().isEmpty();
+        freshSizes.onRound();
+        isDue = host.declaresShards() || !newest().equals(Sharding.NONE);
         if (!isDue) {
             return;
         }
+        isPoisoned = raised.stream().map(Alarm::name).anyMatch(Alarm.POISON_COMMAND::equals);
         ShardMap map = map();
         lastReports.putAll(map.leaders());
         map.leaders().values().stream()
@@ -139,12 +165,17 @@ final class ShardLayouts implements Placement {
                 .forEach(report -> sizes.put(report.group(), report));
         if (map.committed()) {
             host.folders().requireDeclared(map.sharding(), map.declared().values());
+            map.sharding().removed().stream()
+                    .map(RemovedSet::set)
+                    .filter(searched::add)
+                    .forEach(host.folders()::keepUndeclared);
         }
         alarms = Stream.concat(
-                        new PlacementAlarms(map).all(unplaced).stream(), host.shards().keptFolders().alarm().stream())
+                        new PlacementAlarms(map, host.shards().declared()).all(unplaced).stream(),
+                        host.shards().keptFolders().alarm().stream())
                 .toList();
         unplaced.clear();
-        host.shards().follow(map);
+        host.shards().follow(map, sizes, node.configuration().decisions());
         host.listener().accept(map);
     }
 
@@ -164,9 +195,29 @@ final class ShardLayouts implements Placement {
                         report,
                         ShardReport.choice(Optional.ofNullable(lastReports.get(report.group()))))));
         boolean committed =
-                newest().equals(node.committedConfiguration().decisions().sharding());
+                newest().equals(node.committedConfiguration().decisions().sharding()) && !mayHaveRemovedSet();
         return new ShardMap(
                 newest(), committed, node.configuration().members(), node.storageId(), leaders, declared, heard);
+    }
+
+    /**
+     * A node that catches up passes through the layouts of sets that were removed later, and need not declare those.
+     */
+    private boolean mayHaveRemovedSet() {
+        return !host.shards().declared().sets().containsAll(newest().sets())
+                && others.ofMembers().values().stream()
+                        .anyMatch(
+                                peer -> peer.appliedIndex() > node.log().last().index());
+    }
+
+    private ShardPlanner planner(ShardMap map) {
+        Optional<Usage> usage =
+                Placement.isReplaying(node, applied) && !isPoisoned ? Optional.empty() : Optional.of(applied.usage());
+        return new ShardPlanner(map, new PlannedRoom(map, sizes, usage, hasSixthLevel()), hasSixthLevel());
+    }
+
+    private boolean hasSixthLevel() {
+        return node.committedConfiguration().formatLevel() >= FormatLevel.SIXTH;
     }
 
     @Override
@@ -182,7 +233,7 @@ final class ShardLayouts implements Placement {
         }
         isDue = false;
         return declared().orElse(NOTHING).sets().stream()
-                .filter(set -> newest().layout(set.name()).isEmpty())
+                .filter(set -> !newest().knows(set.name()))
                 .flatMap(set -> placing(set).stream())
                 .findFirst()
                 .or(() -> Optional.of(moves.advanced(map())).filter(next -> !next.equals(newest())));
@@ -191,9 +242,7 @@ final class ShardLayouts implements Placement {
     /** Returns the layouts with one more set, or logs why it cannot be placed. */
     private Optional<Sharding> placing(ShardSet set) {
         try {
-            Optional<Usage> usage =
-                    ShardReplica.isReplaying(node, applied) ? Optional.empty() : Optional.of(applied.usage());
-            Sharding next = new ShardPlanner(map(), sizes).place(set, storageIds(), usage);
+            Sharding next = planner(map()).place(set, storageIds());
             return node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH
                     ? Optional.of(next)
                     : notPlacing(set, "it waits for format level 5, which raft.format-level must allow on all nodes");
@@ -227,13 +276,34 @@ final class ShardLayouts implements Placement {
         }
         try {
             ShardMap map = map();
-            Sharding plan = new ShardPlanner(map, sizes).move(request);
+            Sharding plan = planner(map).move(request);
             AdminReply.ShardList answer = map.list(request.request(), plan);
             if (request.dryRun() || !answer.changed()) {
                 return answer;
             }
             node.recorder().adminRequested(request, "move shards, with none on " + plan.drained());
             return append.test(plan) ? answer : Answers.notReady(request);
+        } catch (ShardPlanner.Obstacle obstacle) {
+            return obstacle.answer(request);
+        }
+    }
+
+    @Override
+    public AdminReply remove(AdminRequest.RemoveShards request, Predicate<Sharding> append) {
+        if (!hasSixthLevel()) {
+            return Answers.refused(request, "removing a set needs format level 6: upgrade all nodes");
+        }
+        try {
+            SetRemoval removal = new SetRemoval(map(), host.shards().declared(), request);
+            if (!request.dryRun() && !request.withData() && !freshSizes.areKnownOf(request.set())) {
+                return Answers.notReady(request);
+            }
+            Sharding plan = removal.plan();
+            if (request.dryRun() || plan.equals(newest())) {
+                return removal.answer();
+            }
+            node.recorder().adminRequested(request, "remove the shards " + request.set());
+            return append.test(plan) ? removal.answer() : Answers.notReady(request);
         } catch (ShardPlanner.Obstacle obstacle) {
             return obstacle.answer(request);
         }

@@ -83,12 +83,16 @@ public record ShardMap(
                 .toList();
     }
 
-    /** Returns the shards that have fewer voters than their set has replicas. */
-    List<String> underplaced() {
+    /**
+     * Returns the shards that have fewer voters than their set has replicas, or than a development cluster has nodes.
+     */
+    List<String> underplaced(NodeShards own) {
+        int possible = own.isDevelopment() ? members.size() : Integer.MAX_VALUE;
         Map<String, ShardLayout.Shard> shards = sharding.shards();
         return sharding.sets().stream()
                 .flatMap(set -> set.groups().stream()
-                        .filter(group -> status(group, shards.get(group)).replicas() < set.replicas()))
+                        .filter(group ->
+                                status(group, shards.get(group)).replicas() < Math.min(set.replicas(), possible)))
                 .toList();
     }
 

@@ -43,7 +43,7 @@ public final class ShardMeters {
                     .register(registry);
             Gauge.builder(
                             "raft.shards.underplaced",
-                            () -> shards.map().underplaced().size())
+                            () -> shards.map().underplaced(shards.declared()).size())
                     .description("Shards that have fewer voters than their set has replicas")
                     .tags(tagsOf(shards.settings().group()))
                     .register(registry);

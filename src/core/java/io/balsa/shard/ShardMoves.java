@@ -37,7 +37,7 @@ final class ShardMoves {
         List<NodeId> drained = map.sharding().drained().stream()
                 .filter(map.members()::containsKey)
                 .toList();
-        return Sharding.ofMain(map.sharding().with(shards).layouts(), drained);
+        return map.sharding().with(map.sharding().with(shards).layouts(), drained);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.balsa.shard;
 
-import io.balsa.machine.quota.Usage;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardPlacement;
@@ -15,15 +14,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Plans where shards go: those of a new set, and those that an operator wants moved.
- * @param lastReports for the sizes of the shards, also of those that have no leader at this moment */
-record ShardPlanner(ShardMap map, Map<String, ShardReport> lastReports) {
+ * @param mayHaveFewer whether a set may begin with fewer replicas than it declares, which nodes before 1.2.0 cannot do
+ */
+record ShardPlanner(ShardMap map, PlannedRoom room, boolean mayHaveFewer) {
     /** Says why there is no plan, and what to do. */
     static final class Obstacle extends Exception {
         private final boolean mayPass;
@@ -50,10 +48,8 @@ record ShardPlanner(ShardMap map, Map<String, ShardReport> lastReports) {
     /**
      * Returns the layouts with one more set. If its shards exist, their leaders say where they are, and members may
      * be down.
-     *
-     * @param ofMain what the state of the main group takes; empty while that is unknown
      */
-    Sharding place(ShardSet set, SortedMap<NodeId, Long> founders, Optional<Usage> ofMain) throws Obstacle {
+    Sharding place(ShardSet set, SortedMap<NodeId, Long> founders) throws Obstacle {
         Sharding now = map.sharding();
         if (map.heard().stream()
                 .map(map.declared()::get)
@@ -63,20 +59,11 @@ record ShardPlanner(ShardMap map, Map<String, ShardReport> lastReports) {
         }
         SortedMap<NodeId, String> zones = zones(set, List.of(), ", because all members must be up");
         zones.keySet().removeAll(now.drained());
-        requireEnough(set, zones);
+        requireEnough(set, zones, mayHaveFewer ? 1 : set.replicas());
         requireSameCode(set, zones.keySet(), zones.keySet());
         Sharding next =
                 now.placing(ShardLayout.founding(set, new ShardPlacement(zones, now.layouts()).place(set), founders));
-        for (NodeId node : now.layouts().isEmpty() ? zones.keySet() : Set.<NodeId>of()) {
-            Usage usage = ofMain.orElseThrow(() -> new Obstacle("the leader has not applied its log yet", true));
-            requireRoom(
-                    "the main group",
-                    node,
-                    Sharding.SHARE_OF_MAIN,
-                    usage.usedBytes(),
-                    usage.onDisk().usedBytes());
-        }
-        requireRoom(next);
+        room.require(next);
         return next;
     }
 
@@ -105,7 +92,7 @@ record ShardPlanner(ShardMap map, Map<String, ShardReport> lastReports) {
         for (ShardLayout layout : map.sharding().layouts()) {
             SortedMap<NodeId, String> zones =
                     zones(layout.set(), drained, ". Start that node, or name it in client.sh shard drain");
-            requireEnough(layout.set(), zones);
+            requireEnough(layout.set(), zones, fewestReplicas(layout));
             List<List<NodeId>> nodes = new ShardPlacement(zones, layouts)
                     .rearrange(layout, request.drain().isEmpty());
             ShardLayout planned =
@@ -115,9 +102,18 @@ record ShardPlanner(ShardMap map, Map<String, ShardReport> lastReports) {
             }
             layouts.add(planned);
         }
-        Sharding next = Sharding.ofMain(layouts, drained);
-        requireRoom(next);
+        Sharding next = map.sharding().with(layouts, drained);
+        room.require(next);
         return next;
+    }
+
+    /** A plan never lowers the number of replicas, except from two, which survive no failure either. */
+    private static int fewestReplicas(ShardLayout layout) {
+        int present = layout.shards().stream()
+                .mapToInt(shard -> shard.settled().nodes().size())
+                .max()
+                .orElseThrow();
+        return present == 2 ? 1 : present;
     }
 
     private void requireSameCode(ShardSet set, Collection<NodeId> nodes, Collection<NodeId> others) throws Obstacle {
@@ -172,54 +168,10 @@ record ShardPlanner(ShardMap map, Map<String, ShardReport> lastReports) {
         return zones;
     }
 
-    private static void requireEnough(ShardSet set, SortedMap<NodeId, String> zones) throws Obstacle {
-        Optional<String> reason = ShardPlacement.obstacle(set, zones);
+    private static void requireEnough(ShardSet set, SortedMap<NodeId, String> zones, int least) throws Obstacle {
+        Optional<String> reason = ShardPlacement.obstacle(set, zones, least);
         if (reason.isPresent()) {
             throw new Obstacle(set.name() + " has " + set.replicas() + " replicas, and " + reason.get());
-        }
-    }
-
-    /** Checks each replica that is new, or whose quota shrinks. */
-    private void requireRoom(Sharding next) throws Obstacle {
-        for (ShardLayout before : map.sharding().layouts()) {
-            for (int shard = 0; shard < before.set().count(); shard++) {
-                requireRoom(next, before, shard);
-            }
-        }
-    }
-
-    private void requireRoom(Sharding next, ShardLayout before, int shard) throws Obstacle {
-        ShardLayout after = next.layout(before.set().name()).orElseThrow();
-        String group = before.set().group(shard);
-        for (NodeId node : after.shards().get(shard).wanted().nodes()) {
-            double share = next.shareOfShard(after, node);
-            boolean isNew = !before.shards().get(shard).wanted().nodes().contains(node);
-            if (map.heard().contains(node) && (isNew || share < map.sharding().shareOfShard(before, node))) {
-                ShardReport report = Optional.ofNullable(lastReports.get(group))
-                        .orElseThrow(() -> new Obstacle(
-                                "no leader of " + group + " has reported its size yet. Start its nodes, or recover it",
-                                true));
-                requireRoom(group, node, share, report.usedBytes(), report.diskBytes());
-            }
-        }
-    }
-
-    private void requireRoom(String group, NodeId node, double share, long onHeap, long onDisk) throws Obstacle {
-        requireWithin(
-                group, node, onHeap, Sharding.quota(map.declared().get(node).quotaBytes(), share), "raft.quota");
-        requireWithin(
-                group,
-                node,
-                onDisk,
-                Sharding.quota(map.declared().get(node).diskQuotaBytes(), share),
-                "raft.store.quota");
-    }
-
-    private static void requireWithin(String group, NodeId node, long used, long quota, String setting)
-            throws Obstacle {
-        if (quota > 0 && used > quota) {
-            throw new Obstacle(group + " has " + used + " bytes, and its quota on " + node + " would be " + quota
-                    + ". Raise " + setting + " there, or delete data");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.shard;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
 import io.balsa.machine.version.SupportedVersions;
+import io.balsa.model.Allotment;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
@@ -17,6 +18,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.replica.Answers;
 import io.balsa.role.replica.Placement;
+import io.balsa.role.replica.QuotaPool;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import java.util.List;
@@ -45,6 +47,9 @@ final class ShardReplica implements Placement {
         this.host = host;
         this.former = new FormerReplica(node, host);
         this.startedAt = node.clock().now();
+        long stored = node.log().last().index();
+        host.isEmptyWhen(() -> applied.get() >= stored
+                && applied.usage().usedBytes() + applied.usage().onDisk().usedBytes() == 0);
     }
 
     /**
@@ -61,6 +66,11 @@ final class ShardReplica implements Placement {
     @Override
     public double share() {
         return host.share();
+    }
+
+    @Override
+    public Optional<QuotaPool> pool(Allotment.Resource resource) {
+        return Optional.of(host.pool(resource));
     }
 
     @Override
@@ -195,8 +205,8 @@ final class ShardReplica implements Placement {
     }
 
     private ShardReport report(List<Alarm> alarms) {
-        boolean replaying =
-                isReplaying(node, applied) && alarms.stream().map(Alarm::name).noneMatch(Alarm.POISON_COMMAND::equals);
+        boolean replaying = Placement.isReplaying(node, applied)
+                && alarms.stream().map(Alarm::name).noneMatch(Alarm.POISON_COMMAND::equals);
         Configuration now = node.configuration();
         Usage usage = applied.usage();
         boolean isCommitted = node.log().configurationIndex() <= node.commitIndex();
@@ -234,11 +244,5 @@ final class ShardReplica implements Placement {
     private boolean isSilent(NodeId member) {
         return !member.equals(node.id())
                 && (node.peers().isQuiet(member) || node.configuration().isSetBack(member));
-    }
-
-    /** Whether a leader has not yet applied all entries of earlier terms. Ask this before reading its usage. */
-    static boolean isReplaying(Node leader, AppliedIndex applied) {
-        long index = applied.get();
-        return index < leader.log().base().index() || leader.log().idAt(index).term() < leader.currentTerm();
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.shard;
 
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.model.NodeId;
+import io.balsa.model.RemovedSet;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.ShardReport;
 import io.balsa.shard.FormerReplica.Fate;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorInitializationException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -47,6 +49,9 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private Fate fate = Fate.STAY;
     private int roundsKept;
 
+    /** Whether the folder may still be deleted when its server has stopped. */
+    private BooleanSupplier mayDelete = () -> true;
+
     sealed interface Command {}
 
     /** A committed layout says this about the shard. */
@@ -54,6 +59,9 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
 
     /** The layout has a newer order or other nodes for the shard, and its leader says this. */
     record LeaderHeard(ShardReport leader) implements Command {}
+
+    /** A committed entry has removed the set. */
+    record Discard(RemovedSet set) implements Command {}
 
     private enum Retry implements Command {
         START,
@@ -100,6 +108,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                 .onMessage(Command.class, any -> fate != Fate.STAY, any -> this)
                 .onMessageEquals(Retry.START, this::start)
                 .onMessageEquals(Retry.SAVE, this::save)
+                .onMessage(Discard.class, discard -> onDiscard(discard.set()))
                 .onMessage(Assign.class, this::onAssign)
                 .onMessage(LeaderHeard.class, heard -> local().map(own -> onLeaderHeard(heard.leader(), own))
                         .orElse(this))
@@ -173,16 +182,30 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
             pause();
         } else if (++roundsKept == ROUNDS_BEFORE_WARNING) {
             log.warn(
-                    "The shard is on {}, but its folder here stays: {} has not shown the same log; see shards.md",
+                    "The shard is on {}, but its folder here stays: {} has not shown the same log; see"
+                            + " shards-recovery.md",
                     leader.voters(),
                     leader.node());
         }
         return this;
     }
 
+    /** A set that was removed as empty may have got data since it reported its size. */
+    private Behavior<Command> onDiscard(RemovedSet set) {
+        Optional<LocalShard> own = local();
+        fate = Fate.DELETE;
+        mayDelete = () -> set.withData() || own.filter(LocalShard::isEmpty).isPresent();
+        if (server.isEmpty()) {
+            return removeFolder();
+        }
+        getContext().stop(server.get());
+        pause();
+        return this;
+    }
+
     private Behavior<Command> removeFolder() {
         try {
-            if (fate == Fate.DELETE) {
+            if (fate == Fate.DELETE && mayDelete.getAsBoolean()) {
                 servers.disks().delete(group);
                 log.info("The shard has left this node, which has deleted its folder");
             } else {

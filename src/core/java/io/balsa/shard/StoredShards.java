@@ -96,7 +96,8 @@ public record StoredShards(LocalShards shards, Disk mainDisk, ShardDisks disks) 
             if (!own.map(set::equals).orElseGet(() -> layout.countOn(self) == 0)) {
                 throw new FolderRefusedException("the cluster has the shards " + set + ", but " + self + " declares "
                         + own.map(ShardSet::toString).orElse("no such set") + ". Set raft.shards."
-                        + declaration(set, members) + "; nothing is lost");
+                        + declaration(set, members) + "; nothing is lost"
+                        + (own.isPresent() ? "" : ". If the set was removed meanwhile, one such start is enough"));
             }
         }
     }
@@ -115,6 +116,26 @@ public record StoredShards(LocalShards shards, Disk mainDisk, ShardDisks disks) 
                 .map(type -> set.name() + " { count = " + set.count() + ", replicas = " + set.replicas()
                         + ", state-machine = \"" + type + "\" }")
                 .orElse(set + ", and add the state-machine that the set has run");
+    }
+
+    /** Sets the folders of a removed set aside if this node no longer declares it, so that no server can judge them. */
+    void keepUndeclared(ShardSet removed) {
+        if (shards.declared().sets().stream().map(ShardSet::name).noneMatch(removed.name()::equals)) {
+            removed.groups().forEach(this::keep);
+        }
+    }
+
+    private void keep(String group) {
+        try {
+            finishDeleting(group);
+            if (folder(group).exists()) {
+                disks.setAside(group);
+            }
+            warnOfKeptFolders(group);
+        } catch (IOException | UncheckedIOException failed) {
+            QueuedLogger.of(StoredShards.class)
+                    .warn("Delete the folder of the removed shard {} by hand: {}", group, failed.toString());
+        }
     }
 
     void warnOfKeptFolders(String group) throws IOException {

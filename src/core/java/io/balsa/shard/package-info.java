@@ -27,7 +27,11 @@
  *   <li>The old node deletes its folder.
  * </ol>
  *
- * <p>These rules hold, and each has a planted bug:
+ * <p>The groups of a node share its quotas. A {@code QuotaLedger} reserves room for each, their greetings carry these
+ * offers, and each leader writes the smallest into its log ({@code role.replica.SharedQuota}).
+ *
+ * <p>An operator removes a set with an entry of the main group ({@code SetRemoval}). Apart from that, these rules hold,
+ * and each has a planted bug:
  *
  * <ul>
  *   <li>No shard is founded twice. A node founds it with one folder only, and each later folder joins. The first

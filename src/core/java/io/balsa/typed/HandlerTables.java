@@ -9,6 +9,7 @@ import io.balsa.typed.effect.BoundHandlers;
 import io.balsa.typed.effect.EffectState;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.Explanation;
+import io.balsa.typed.protocol.RoutingQuestion;
 import io.balsa.typed.protocol.WaitingQuery;
 import java.util.List;
 import java.util.Optional;
@@ -89,6 +90,10 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
         Optional<Explanation> question = Explanation.decode(query);
         if (question.isPresent()) {
             return Explanation.reply(requests.explain(question.get()));
+        }
+        Optional<RoutingQuestion> routing = RoutingQuestion.decode(query);
+        if (routing.isPresent()) {
+            return requests.route(routing.get());
         }
         byte[] content = WaitingQuery.content(query);
         if (requests.typeOf(content)

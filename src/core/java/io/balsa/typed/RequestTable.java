@@ -5,6 +5,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.json.Verdict;
 import io.balsa.typed.protocol.Explanation;
+import io.balsa.typed.protocol.RoutingQuestion;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -258,6 +259,18 @@ final class RequestTable<S> {
             return "version " + version + " of the machine cannot read this as "
                     + known.get().format().name() + "(" + fields + "): " + firstLine(e);
         }
+    }
+
+    /** Returns the reply to a client that must choose the shard of a request. */
+    byte[] route(RoutingQuestion question) {
+        byte[] request = question.about().request();
+        Optional<?> decoded = question.about().ofCommand() ? decode(request) : decodeQuery(request);
+        if (decoded.isEmpty()) {
+            return Explanation.reply(explain(question.about()));
+        }
+        return RoutingKeys.hasOne(decoded.get().getClass())
+                ? RoutingQuestion.reply(RoutingKeys.of(decoded.get()))
+                : Explanation.reply(RoutingKeys.missingIn(decoded.get().getClass(), "--all, or all=true in HTTP"));
     }
 
     /** A codec may quote the whole request. */

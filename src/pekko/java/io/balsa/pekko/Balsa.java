@@ -3,6 +3,7 @@ package io.balsa.pekko;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
+import io.balsa.typed.TypedClient;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -38,6 +39,7 @@ public final class Balsa implements Extension, ConnectionSource {
     private final ActorSystem<?> system;
     private final RequestActors actors;
     private final Map<String, ActorRef<MachineActor.Request>> namedMachines = new ConcurrentHashMap<>();
+    private final Map<String, ActorRef<MachineActor.Request>> sets = new ConcurrentHashMap<>();
 
     /** Starts the extension together with its actor system: {@code pekko.extensions += "io.balsa.pekko.Balsa$Id"}. */
     public static final class Id extends AbstractExtensionId<Balsa> implements ExtensionIdProvider {
@@ -109,7 +111,18 @@ public final class Balsa implements Extension, ConnectionSource {
      */
     public ActorRef<MachineActor.Request> machine(String name) {
         return namedMachines.computeIfAbsent(
-                name, absent -> RequestActors.spawnForMachine(system, connection.machine(name), "-" + name));
+                name,
+                absent -> RequestActors.spawnForMachine(system, TypedClient.of(connection.machine(name)), "-" + name));
+    }
+
+    /**
+     * Does {@link #machine()} for a set of shards; see {@link TypedClient#ofSet}.
+     *
+     * @throws IllegalArgumentException when no set can have this name
+     */
+    public ActorRef<MachineActor.Request> set(String name) {
+        return sets.computeIfAbsent(
+                name, absent -> RequestActors.spawnForMachine(system, TypedClient.ofSet(connection, name), ":" + name));
     }
 
     /** Returns the actor that puts and gets texts in the key-value store. */

@@ -90,8 +90,7 @@ public final class BalsaStreams {
 
     private static <E> CompletionStage<Optional<EventDelivery<E>>> nextDelivery(ReaderInstance<E> reader) {
         CompletableFuture<Optional<EventDelivery<E>>> next = new CompletableFuture<>();
-        Function<Event<E>, EventDelivery<E>> delivery =
-                event -> EventDelivery.of(event, () -> reader.confirm(event.position()));
+        Function<Event<E>, EventDelivery<E>> delivery = event -> EventDelivery.of(event, () -> reader.confirm(event));
         reader.next()
                 .handle((event, failure) ->
                         failure == null ? next.complete(event.map(delivery)) : next.completeExceptionally(failure));

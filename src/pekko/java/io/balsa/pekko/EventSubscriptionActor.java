@@ -48,7 +48,11 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
     /** @param failure null when {@link #fetch} has a result */
     private record Fetched(Throwable failure) {}
 
-    private record Confirmed(long position) {}
+    private record Confirmed(int shard, long position) {
+        Confirmed(Event<?> event) {
+            this(event.shard(), event.position());
+        }
+    }
 
     private EventSubscriptionActor(
             ActorContext<Object> context,
@@ -114,7 +118,7 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
     private Behavior<Object> deliver(Event<E> next) {
         ActorRef<Object> self = getContext().getSelf();
         timers.startTimerWithFixedDelay(Signal.OVERDUE, WARN_AFTER);
-        request.deliver(EventDelivery.of(next, () -> self.tell(new Confirmed(next.position()))));
+        request.deliver(EventDelivery.of(next, () -> self.tell(new Confirmed(next))));
         return this;
     }
 
@@ -129,25 +133,25 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
 
     /** A second confirmation of an event must not count for the next one. */
     private Behavior<Object> onConfirmed(Confirmed confirmed) {
-        if (unconfirmed.isEmpty() || unconfirmed.get().position() != confirmed.position()) {
+        if (unconfirmed.isEmpty() || !confirmed.equals(new Confirmed(unconfirmed.get()))) {
             return this;
         }
         timers.cancel(Signal.OVERDUE);
+        reader.confirm(unconfirmed.get());
         unconfirmed = Optional.empty();
-        reader.confirm(confirmed.position());
         return fetchNext();
     }
 
     private Behavior<Object> onOverdue() {
-        long position = unconfirmed.orElseThrow().position();
+
         reader.reportHanging("its subscriber has confirmed nothing");
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "{} has not confirmed the event at position {} of {} for {} s, and gets no other until it does:"
+                    "{} has not confirmed the event at {} of {} for {} s, and gets no other until it does:"
                             + " call confirm() of each EventDelivery",
                     request.subscriber().path(),
-                    position,
+                    reader.placeOf(unconfirmed.orElseThrow()),
                     reader,
                     WARN_AFTER.toSeconds());
         }

@@ -8,6 +8,7 @@ import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -73,6 +74,14 @@ public final class MachineActor {
         /** The answer includes every command that was acknowledged before. */
         public Read(Query<R> query, ActorRef<StatusReply<R>> replyTo) {
             this(query, Consistency.LINEARIZABLE, replyTo);
+        }
+    }
+
+    /** Does {@link TypedClient#readAll(Query)}. */
+    public record ReadAll<R>(Query<R> query, ActorRef<StatusReply<List<R>>> replyTo) implements Request {
+        public ReadAll {
+            Objects.requireNonNull(query, "query");
+            Objects.requireNonNull(replyTo, "replyTo");
         }
     }
 

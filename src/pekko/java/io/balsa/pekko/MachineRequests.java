@@ -69,6 +69,8 @@ final class MachineRequests extends AbstractBehavior<Object> {
             submit(execute.command(), execute.replyTo(), none -> Done.done());
         } else if (request instanceof Read<?> read) {
             read(read);
+        } else if (request instanceof MachineActor.ReadAll<?> read) {
+            readAll(read);
         } else if (request instanceof Await<?> await) {
             await(await);
         } else {
@@ -83,6 +85,10 @@ final class MachineRequests extends AbstractBehavior<Object> {
 
     private <R> void read(Read<R> request) {
         Replies.pipe(() -> client.read(request.query(), request.consistency()), request.replyTo());
+    }
+
+    private <R> void readAll(MachineActor.ReadAll<R> request) {
+        Replies.pipe(() -> client.readAll(request.query()), request.replyTo());
     }
 
     private <R> void await(Await<R> request) {

@@ -1,7 +1,6 @@
 package io.balsa.pekko;
 
 import io.balsa.Applied;
-import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.pekko.BalsaMessages.Query;
 import io.balsa.pekko.BalsaMessages.Submit;
@@ -35,13 +34,12 @@ record RequestActors(
                 system.systemActorOf(commands, "balsa-commands", Props.empty()),
                 system.systemActorOf(queries, "balsa-queries", Props.empty()),
                 system.systemActorOf(subscriptions, "balsa-subscriptions", Props.empty()),
-                spawnForMachine(system, connection, ""),
+                spawnForMachine(system, TypedClient.of(connection), ""),
                 system.systemActorOf(KeyValueActor.create(connection), "balsa-key-values", Props.empty()));
     }
 
-    static ActorRef<MachineActor.Request> spawnForMachine(ActorSystem<?> system, BalsaClient machine, String suffix) {
-        return system.systemActorOf(
-                MachineActor.create(TypedClient.of(machine)), "balsa-machine" + suffix, Props.empty());
+    static ActorRef<MachineActor.Request> spawnForMachine(ActorSystem<?> system, TypedClient machine, String suffix) {
+        return system.systemActorOf(MachineActor.create(machine), "balsa-machine" + suffix, Props.empty());
     }
 
     private static <T> Behavior<T> reply(CompletionStage<Applied> result, ActorRef<StatusReply<Applied>> replyTo) {

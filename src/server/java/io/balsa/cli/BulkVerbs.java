@@ -1,33 +1,17 @@
 package io.balsa.cli;
 
-import static io.balsa.cli.failure.Blocking.await;
-
-import io.balsa.Applied;
-import io.balsa.Consistency;
 import io.balsa.cli.bulk.Export;
 import io.balsa.cli.bulk.Import;
 import io.balsa.cli.bulk.Leases;
 import io.balsa.cli.bulk.RemoteKeys;
-import io.balsa.cli.cluster.Cluster;
-import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
-import io.balsa.client.RefusedException;
-import io.balsa.client.delivery.Freshness;
-import io.balsa.client.delivery.Outcome;
-import io.balsa.kv.KvCommand;
-import io.balsa.kv.KvQuery;
-import io.balsa.kv.KvReply;
 import io.balsa.model.Advice;
 import io.balsa.model.Scope;
-import io.balsa.model.ShardSet;
 import io.balsa.show.Answer;
 import io.balsa.show.Covers;
-import io.balsa.threads.Waits;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -47,7 +31,7 @@ final class BulkVerbs {
                 "Writes the keys that begin with PREFIX as JSON, with their values and times to live.",
                 "It leaves out keys that end with a session. While clients write, it is not one moment of the store."
             })
-    @Covers(Scope.SET)
+    @Covers(value = Scope.SET, sets = true)
     static final class ExportVerb extends Verb {
         @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
         private Optional<String> prefix = Optional.empty();
@@ -96,7 +80,7 @@ final class BulkVerbs {
                 "Sets the keys that export, etcdctl get -w json or consul kv export has written.",
                 "It writes nothing if the input has a mistake, or if a key has another value. It can be repeated."
             })
-    @Covers(Scope.SET)
+    @Covers(value = Scope.SET, sets = true)
     static final class ImportVerb extends Verb {
         @Parameters(
                 paramLabel = "FILE",
@@ -192,84 +176,6 @@ final class BulkVerbs {
             work.accept(keys);
         } catch (Failure failure) {
             throw keys.withState(failure);
-        }
-    }
-
-    /** The keys of the cluster that the command line names. It counts the writes that were sent and confirmed. */
-    private static final class ClusterKeys implements RemoteKeys {
-        private final ClientMain client;
-        private final Cluster cluster;
-        private long sent;
-        private long confirmed;
-
-        ClusterKeys(ClientMain client) {
-            this.client = client;
-            this.cluster = client.cluster();
-        }
-
-        @Override
-        public KvReply.Listing list(KvQuery.ScanWithExpiry query) {
-            cluster.requireKeyValues();
-            Applied answer = await(query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
-                    .thenApply(reply -> new Applied(0, reply))));
-            return KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::listing);
-        }
-
-        @Override
-        public Sent submit(KvCommand command, int writes) {
-            CompletionStage<Applied> applied = cluster.submit(command.encode());
-            sent += writes;
-            return () -> {
-                if (await(applied.handle((done, failure) -> isTooLarge(failure)))) {
-                    sent -= writes;
-                    return Result.TOO_LARGE;
-                }
-                KvReply.Status status =
-                        KeyValueVerbs.reply(await(applied).reply()).status();
-                if (status == KvReply.Status.MISMATCH) {
-                    return Result.MISMATCH;
-                }
-                KeyValueVerbs.check(client, new LinkedHashMap<>(), status);
-                confirmed += writes;
-                return Result.DONE;
-            };
-        }
-
-        private static boolean isTooLarge(Throwable failure) {
-            Throwable cause = Waits.causeOf(failure);
-            return cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.TOO_LARGE;
-        }
-
-        @Override
-        public int maxCommandBytes() {
-            return cluster.maxCommandBytes();
-        }
-
-        @Override
-        public Optional<String> shard() {
-            return client.namedGroup().filter(ShardSet::mayBeShard);
-        }
-
-        /** Adds to a failure how far the work has come. After a write was sent, "nothing was done" is not true. */
-        Failure withState(Failure failure) {
-            boolean mayNotWrite = confirmed == 0 && failure.exitCode() == ClientExitCode.CONFIGURATION;
-            if (sent == 0 || mayNotWrite) {
-                return failure;
-            }
-            ClientExitCode code = failure.exitCode() == ClientExitCode.UNAVAILABLE
-                    ? ClientExitCode.OUTCOME_UNKNOWN
-                    : failure.exitCode();
-            Advice first =
-                    switch (code) {
-                        case OUTCOME_UNKNOWN -> Advice.run("status shows which nodes answer");
-                        case FULL -> Advice.of("make room");
-                        default -> failure.hint();
-                    };
-            return new Failure(
-                    code,
-                    "stopped after " + confirmed + " keys, and up to " + (sent - confirmed) + " more may be done: "
-                            + failure.getMessage(),
-                    first.and(Advice.of("then repeat this command, which does the rest")));
         }
     }
 }

@@ -7,13 +7,17 @@ import io.balsa.cli.cluster.ExampleCluster;
 import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.BackupSource;
 import io.balsa.client.Administration;
+import io.balsa.client.PerShard;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.config.InstalledFile;
 import io.balsa.config.Problem;
 import io.balsa.model.Advice;
+import io.balsa.model.Scope;
+import io.balsa.model.ShardSet;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
+import io.balsa.show.Covers;
 import io.balsa.show.Output;
 import io.balsa.startup.NameCache;
 import io.balsa.threads.LogQueue;
@@ -21,9 +25,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -97,6 +103,13 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     private String shardKey;
 
     @Option(
+            names = "--set",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description = "A set of raft.shards, used like one store: each key, lock and record finds its shard.")
+    private String set;
+
+    @Option(
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORM",
@@ -121,6 +134,12 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     private final Set<Problem> warned = ConcurrentHashMap.newKeySet();
     private Cluster cluster;
+
+    /** The sets that this client has looked up, by their names. */
+    private final Map<String, ShardSet> knownSets = new HashMap<>();
+
+    /** The shard that the verb of this line has chosen in its set. */
+    private OptionalInt routedTo = OptionalInt.empty();
 
     private ClientMain(TerminalContext terminalContext, Optional<ClientMain> prompt) {
         this.terminalContext = terminalContext;
@@ -186,6 +205,57 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
      * connection.
      */
     Cluster cluster() {
+        return routedTo.isPresent() ? groups().get(routedTo.getAsInt()) : mainCluster();
+    }
+
+    /** Returns the set of {@code --set}. */
+    Optional<String> namedSet() {
+        return Optional.ofNullable(set).or(() -> prompt.flatMap(ClientMain::namedSet));
+    }
+
+    /** Returns the shards of {@code --set}, or else the one group. */
+    PerShard<Cluster> groups() {
+        Cluster main = mainCluster();
+        return namedSet()
+                .map(name -> main.shards(
+                        prompt.orElse(this).knownSets.computeIfAbsent(name, first -> ShardVerbs.find(name, main))))
+                .orElseGet(() -> PerShard.single(main));
+    }
+
+    /** With {@code --set}, sends the rest of this verb to the shard of a key or a lock. */
+    void routeBy(byte[] name) {
+        namedSet().ifPresent(any -> routeTo(groups().shardOfName(name)));
+    }
+
+    void routeTo(int shard) {
+        routedTo = OptionalInt.of(shard);
+    }
+
+    /** Returns the number of the chosen shard; 0 without a set. */
+    int shard() {
+        return routedTo.orElse(0);
+    }
+
+    /**
+     * Checks the option {@code --set}. A verb for the whole cluster ignores that of its prompt.
+     *
+     * @throws Failure when the verb cannot take it, or a group is named too
+     */
+    void checkSet(Covers verb) {
+        if (namedSet().isPresent() && (namedGroup().isPresent() || isRoutedByKey())) {
+            throw Failure.usage("--set chooses the shards itself", "leave out --group and --shard, or --set");
+        } else if (!verb.sets() && (set != null || (namedSet().isPresent() && verb.value() != Scope.CLUSTER))) {
+            throw notForSets();
+        }
+    }
+
+    private Failure notForSets() {
+        return Failure.usage(
+                "--set is for keys, locks, sessions, records and readers",
+                "leave it out; --group " + namedSet().orElseThrow() + "-0 names one shard, and shard list shows all");
+    }
+
+    private Cluster mainCluster() {
         boolean shared = prompt.isPresent() && timeout == null;
         return shared ? prompt.get().cluster() : ownCluster();
     }
@@ -198,13 +268,18 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         return cluster;
     }
 
-    /** Returns the group of {@code --group} or {@code --shard}. */
+    /** Returns the group of {@code --group} or {@code --shard}, or the chosen shard of a set. */
     Optional<String> namedGroup() {
-        return Optional.ofNullable(prompt.orElse(this).group);
+        return routedTo.isPresent()
+                ? namedSet().map(name -> name + "-" + shard())
+                : Optional.ofNullable(prompt.orElse(this).group);
     }
 
     /** Returns advice for the group of this line. A prompt stays with its group, but a script ends at a failure. */
     String advice(Advice advice) {
+        if (namedSet().isPresent()) {
+            return advice.inSet(namedSet().get(), namedGroup());
+        }
         return advice.in(prompt.isPresent() && hasOwnInput() ? "" : namedGroup().orElse(""));
     }
 
@@ -215,6 +290,9 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     @Override
     public Optional<String> chosenGroup() {
+        if (set != null) {
+            throw notForSets();
+        }
         if (shardKey != null) {
             throw Failure.usage("--shard needs a running cluster", "name the shard with --group, or only its folder");
         }
@@ -255,6 +333,9 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     @Override
     public <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver) {
+        if (set != null) {
+            throw notForSets();
+        }
         requireSameCluster();
         findShard();
         return BackupPieces.ofCluster(this, namedGroup().isPresent(), receiver);

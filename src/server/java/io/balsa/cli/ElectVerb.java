@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
             "Without a program: shows the leader; exit code 1 when there is none."
         },
         footer = {"", "Example: client.sh elect scheduler --value \"$(hostname)\" -- ./scheduler.sh"})
-@Covers(Scope.GROUP)
+@Covers(value = Scope.GROUP, sets = true)
 final class ElectVerb extends Verb {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the election.")
     private String name;
@@ -82,6 +82,7 @@ final class ElectVerb extends Verb {
     @Override
     void run(ClientMain client) {
         LockVerbs.checkName(name);
+        client.routeBy(bytes(name));
         if (command.isEmpty() && value != null) {
             throw Failure.usage(
                     "--value is for a client that takes part", Advice.run("elect NAME --value TEXT -- COMMAND"));

@@ -9,17 +9,15 @@ import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Decoding;
+import io.balsa.kv.KeyRouting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.model.Advice;
 import io.balsa.model.Scope;
 import io.balsa.show.Answer;
-import io.balsa.show.ChangeLine;
 import io.balsa.show.Covers;
-import io.balsa.show.TextTable;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +31,7 @@ import picocli.CommandLine.Parameters;
 /** The verbs of the key-value state machine. Keys and values are bytes; arguments are encoded in UTF-8. */
 final class KeyValueVerbs {
     /** The verbs of this file, in the order of the help. */
-    static final List<Class<?>> ALL = List.of(Put.class, Get.class, Del.class, Cas.class, Incr.class, Scan.class);
+    static final List<Class<?>> ALL = List.of(Put.class, Get.class, Del.class, Cas.class, Incr.class, ScanVerb.class);
 
     private static final String KEEP_TTL = "The new value ends when the old one would have.";
 
@@ -43,7 +41,7 @@ final class KeyValueVerbs {
             name = "put",
             aliases = "set",
             description = "Sets the value of a key, for ever unless an option says otherwise.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Put extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -93,7 +91,7 @@ final class KeyValueVerbs {
     }
 
     @Command(name = "get", description = "Prints the value of a key; exit code 1 when there is none.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Get extends Verb {
         @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -103,6 +101,7 @@ final class KeyValueVerbs {
 
         @Override
         void run(ClientMain client) {
+            client.routeBy(key(key));
             KvReply reply = readOptions.ask(client, new KvQuery.Get(key(key)));
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("key", key);
@@ -120,7 +119,7 @@ final class KeyValueVerbs {
             name = "del",
             aliases = {"delete", "rm"},
             description = "Removes a key; exit code 1 when it is not there. With --prefix: all that begin with KEY.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Del extends Verb {
         @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -179,7 +178,7 @@ final class KeyValueVerbs {
     }
 
     @Command(name = "cas", description = "Sets a key to NEW if its value is OLD; otherwise exit code 1.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Cas extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -210,7 +209,7 @@ final class KeyValueVerbs {
     @Command(
             name = "incr",
             description = "Adds N to the number under a key, or to 0 if there is no such key, and prints the sum.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Incr extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
@@ -228,59 +227,6 @@ final class KeyValueVerbs {
             long sum = applied.number();
             applied.json().put("value", sum);
             client.print(Answer.of(applied.json(), Long.toString(sum)));
-        }
-    }
-
-    @Command(
-            name = "scan",
-            aliases = {"ls", "keys"},
-            description = "Lists the keys that begin with PREFIX, and their values.")
-    @Covers(Scope.SET)
-    static final class Scan extends Verb {
-        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
-        private String prefix = "";
-
-        @Option(names = "--limit", paramLabel = "N", description = "The most keys to list; default: all.")
-        private int limit = Integer.MAX_VALUE;
-
-        @Mixin
-        private ReadOptions readOptions;
-
-        @Override
-        void run(ClientMain client) {
-            if (limit < 0) {
-                throw Failure.usage("--limit must be 0 or more", "without --limit, all keys are listed");
-            }
-            List<Map<String, Object>> entries = new ArrayList<>();
-            TextTable table = new TextTable("KEY", "VALUE");
-            for (KvReply.Pair pair : pairs(client)) {
-                table.row(pair.key(), pair.value());
-                entries.add(ChangeLine.fields(pair));
-            }
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("entries", entries);
-            json.put("consistency", readOptions.name());
-            client.print(Answer.of(json, table));
-            if (entries.isEmpty() && prefix.endsWith("*")) {
-                client.output()
-                        .remark("no key begins with " + prefix + "; leave out the *, which is not a wildcard"
-                                + " here");
-            }
-        }
-
-        /**
-         * Reads page by page. Each page is as fresh as {@code --consistency} asks for, but all together are no
-         * snapshot.
-         */
-        private List<KvReply.Pair> pairs(ClientMain client) {
-            List<KvReply.Pair> pairs = new ArrayList<>();
-            Optional<KvQuery.Scan> next = Optional.of(KvQuery.Scan.of(bytes(prefix)));
-            while (next.isPresent() && pairs.size() < limit) {
-                KvReply.Page page = decoded(readOptions.ask(client, next.get())::page);
-                pairs.addAll(page.pairs());
-                next = page.next().map(next.get()::after);
-            }
-            return pairs.subList(0, Math.min(limit, pairs.size()));
         }
     }
 
@@ -323,10 +269,6 @@ final class KeyValueVerbs {
             return reply(await(client.cluster().query(query.encode(), freshness)));
         }
 
-        byte[] ask(ClientMain client, byte[] query) {
-            return await(client.cluster().query(query, freshness(client)));
-        }
-
         Consistency consistency() {
             return consistency;
         }
@@ -360,15 +302,24 @@ final class KeyValueVerbs {
          * @throws Failure also when the state machine refuses it
          */
         static AppliedCommand submit(ClientMain client, SessionVerbs.SessionOptions sessionOptions, KvCommand command) {
-            sessionOptions.check();
+            sessionOptions.check(client);
+            client.namedSet().ifPresent(any -> client.routeBy(keyOf(command)));
             client.cluster().requireKeyValues();
-            Applied applied = await(sessionOptions.send(client.cluster(), command.encode()));
+            Applied applied = await(sessionOptions.send(client, command.encode()));
             KvReply reply = KeyValueVerbs.reply(applied.reply());
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("ok", reply.isOk());
             json.put("index", applied.index());
             check(client, json, reply.status());
             return new AppliedCommand(json, applied.index(), reply);
+        }
+
+        private static byte[] keyOf(KvCommand command) {
+            try {
+                return KeyRouting.keyOf(command);
+            } catch (IllegalArgumentException apart) {
+                throw Failure.usage(apart.getMessage(), "nothing was sent; see shards.md");
+            }
         }
 
         /** Returns the answer of a command without a result of its own. */

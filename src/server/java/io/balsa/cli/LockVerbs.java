@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.failure.Blocking.await;
+
 import io.balsa.cli.failure.Blocking.Interrupted;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
@@ -59,7 +61,7 @@ final class LockVerbs {
                 "program was stopped. 137: a signal has ended this client, which had to kill the program.",
                 "Example: client.sh lock backup --wait 0 -- ./backup.sh --full"
             })
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Lock extends Verb {
         private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
@@ -105,6 +107,7 @@ final class LockVerbs {
         @Override
         void run(ClientMain client) {
             checkName(name);
+            client.routeBy(bytes(name));
             if (permits < 1 || permits > limit) {
                 throw Failure.usage(
                         "--permits must be 1 or more, and at most --of", Advice.run("lock pool --of 3 -- …"));
@@ -192,7 +195,7 @@ final class LockVerbs {
     @Command(
             name = "locks",
             description = "Lists the locks, semaphores and elections in use: who holds them, and who waits for them.")
-    @Covers(Scope.SET)
+    @Covers(value = Scope.SET, sets = true)
     static final class Locks extends Verb {
         @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Only names that begin with PREFIX.")
         private String prefix = "";
@@ -206,8 +209,14 @@ final class LockVerbs {
             List<LockState> states = new ArrayList<>();
             Optional<LockQuery.Find> next = Optional.of(LockQuery.Find.of(prefix));
             while (next.isPresent()) {
-                byte[] answer = readOptions.ask(client, addressed(next.get()));
-                LockState.Page page = decoded(() -> LockState.Page.decode(answer));
+                byte[] query = addressed(next.get());
+                List<byte[]> answers =
+                        await(client.groups().askAll(group -> group.query(query, readOptions.freshness(client))));
+                LockState.Page page = LockState.Page.merge(
+                        answers.stream()
+                                .map(answer -> decoded(() -> LockState.Page.decode(answer)))
+                                .toList(),
+                        Integer.MAX_VALUE);
                 states.addAll(page.states());
                 next = page.next().map(next.get()::after);
             }
@@ -223,7 +232,7 @@ final class LockVerbs {
                 "The next holder gets a larger fence at once. A former holder learns of the loss at its next renewal,"
                         + " and may work until then."
             })
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Break extends Verb {
         @Parameters(paramLabel = "NAME", description = "The name of the lock.")
         private String name;
@@ -237,6 +246,7 @@ final class LockVerbs {
         @Override
         void run(ClientMain client) {
             checkName(name);
+            client.routeBy(bytes(name));
             List<SessionList.Row> holders = SessionVerbs.find(client, bytes(name)).stream()
                     .filter(holder -> fence == null || holder.hasFence(fence))
                     .toList();

@@ -13,6 +13,7 @@ import io.balsa.model.Scope;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.show.Covers;
 import io.balsa.show.machine.JsonClient;
+import io.balsa.show.machine.JsonShards;
 import io.balsa.typed.protocol.CutShort;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,6 +42,12 @@ final class MachineVerbs {
         return machine;
     }
 
+    /** Returns the clients of a state machine in the group or the set that the command line names. */
+    static JsonShards inAllShards(ClientMain client, Optional<String> name) {
+        return new JsonShards(
+                client.groups().map(group -> new JsonClient(group.connection(), group.connection(), name)));
+    }
+
     /** Returns the value of {@code --wait}; zero without one. */
     static Duration checkedWait(Optional<Duration> wait) {
         Duration longest = ClientRequest.Query.LONGEST_WAIT;
@@ -67,6 +74,13 @@ final class MachineVerbs {
         byte[] bytes(ClientMain client) {
             return JsonClient.request(name, source.orElse(client, json, "{}"));
         }
+
+        /** With {@code --set}, chooses the shard by the record's routing key. */
+        void route(ClientMain client, byte[] bytes, boolean isCommand) {
+            client.namedSet()
+                    .ifPresent(any ->
+                            client.routeTo(await(inAllShards(client, machine).shardOf(bytes, isCommand))));
+        }
     }
 
     @Command(
@@ -76,7 +90,7 @@ final class MachineVerbs {
                 "If the machine stashes the command, this waits for the answer; an interrupt takes the command from the"
                         + " stash. Without --session, the command's session ends with this verb."
             })
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Send extends Verb {
         @Mixin
         private Request request;
@@ -87,9 +101,10 @@ final class MachineVerbs {
         @Override
         void run(ClientMain client) {
             byte[] command = request.bytes(client);
+            request.route(client, command, true);
             JsonClient machine = typedMachine(client, request.machine);
             CleanupAtExit.run(() -> {
-                CompletionStage<Applied> sent = sessionOptions.send(client.cluster(), machine.addressed(command));
+                CompletionStage<Applied> sent = sessionOptions.send(client, machine.addressed(command));
                 Applied reply = reply(machine, sent);
                 CutShort.in(reply.reply()).ifPresent(reason -> client.output().remark(reason.sentence()));
                 client.print(await(machine.answer(command, true, reply)));
@@ -109,7 +124,7 @@ final class MachineVerbs {
     }
 
     @Command(name = "query", description = "Sends a query to your typed machine, and prints its reply as JSON.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Query extends Verb {
         @Mixin
         private Request request;
@@ -120,6 +135,9 @@ final class MachineVerbs {
                 converter = Durations.class,
                 description = "Answers as soon as the query's readyWhen holds, or after TIME; at most 5m.")
         private Optional<Duration> wait = Optional.empty();
+
+        @Option(names = "--all", description = "With --set: asks all shards, and prints a line for each.")
+        private boolean all;
 
         @Mixin
         private KeyValueVerbs.ReadOptions readOptions;
@@ -132,6 +150,15 @@ final class MachineVerbs {
             if (!time.isZero() && readOptions.consistency() != Consistency.LINEARIZABLE) {
                 throw Failure.usage("--wait is for linearizable reads", "leave out --consistency");
             }
+            if (all && !time.isZero()) {
+                throw Failure.usage("--wait is for the query of one shard", "leave out --wait or --all");
+            } else if (all && client.namedSet().isEmpty()) {
+                throw Failure.usage("--all asks the shards of a set", "add --set NAME");
+            } else if (all) {
+                client.print(await(inAllShards(client, request.machine).readAll(query, freshness)));
+                return;
+            }
+            request.route(client, query, false);
             JsonClient machine =
                     time.isZero() ? machine(client, request.machine) : typedMachine(client, request.machine);
             Applied applied = await(time.isZero() ? machine.read(query, freshness) : machine.await(query, time));

@@ -52,8 +52,9 @@ record MemberShards(ClientMain client, ClusterView main) {
     private boolean canGetMoreReplicas(ShardStatus shard) {
         return main.shardSets().stream()
                 .filter(set -> set.groups().contains(shard.group()))
-                .anyMatch(set ->
-                        shard.wanted().size() < set.replicas() && main.nodes().size() >= set.replicas());
+                .anyMatch(set -> main.nodes().size() >= 3
+                        && shard.wanted().size()
+                                < Math.min(set.replicas(), main.nodes().size()));
     }
 
     /** Asks once that these members be drained, and returns whether they are. */

@@ -4,13 +4,15 @@ import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.RefusedException;
 import io.balsa.model.Advice;
 import io.balsa.model.Scope;
 import io.balsa.show.Covers;
 import io.balsa.show.machine.JsonClient;
+import io.balsa.show.machine.JsonShards;
 import io.balsa.show.machine.ReaderAnswers;
+import io.balsa.show.machine.ShardWaits;
 import io.balsa.typed.Event;
-import io.balsa.typed.ReaderRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,15 +32,20 @@ import picocli.CommandLine.ScopeType;
             ReaderVerbs.Confirm.class,
             ReaderVerbs.Remove.class
         })
-@Covers(Scope.SET)
+@Covers(value = Scope.SET, sets = true)
 final class ReaderVerbs extends Verb {
     @Option(names = "--machine", scope = ScopeType.INHERIT, paramLabel = "NAME", description = MachineVerbs.MACHINE)
     private Optional<String> machine = Optional.empty();
 
     @Override
     void run(ClientMain client) {
-        client.print(ReaderAnswers.of(
-                await(MachineVerbs.typedMachine(client, machine).readers(false).list())));
+        client.print(await(typedMachine(client).readers()));
+    }
+
+    private JsonShards typedMachine(ClientMain client) {
+        JsonShards all = MachineVerbs.inAllShards(client, machine);
+        await(all.shards().askAll(JsonClient::requireTyped));
+        return all;
     }
 
     /** A verb for one reader. */
@@ -49,14 +56,15 @@ final class ReaderVerbs extends Verb {
         @Parameters(index = "0", paramLabel = "READER", description = "The name of the reader.")
         private String name;
 
-        abstract void run(ClientMain client, JsonClient machine, String reader);
+        abstract void run(ClientMain client, JsonShards machine, String reader);
 
         @Override
         final void run(ClientMain client) {
             String reader = JsonClient.reader(name);
             try {
-                run(client, MachineVerbs.typedMachine(client, parent.machine), reader);
-            } catch (Failure failure) {
+                run(client, parent.typedMachine(client), reader);
+            } catch (Failure | RefusedException thrown) {
+                Failure failure = Failure.of(thrown);
                 String list = "readers"
                         + parent.machine.map(one -> " --machine " + one).orElse("");
                 throw failure.exitCode() == ClientExitCode.REFUSED
@@ -67,7 +75,7 @@ final class ReaderVerbs extends Verb {
     }
 
     @Command(name = "add", description = "Adds a reader, unless it exists. Events are kept until it confirms them.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Add extends OfReader {
         @Option(
                 names = "--after",
@@ -78,13 +86,13 @@ final class ReaderVerbs extends Verb {
         private Optional<String> after = Optional.empty();
 
         @Override
-        void run(ClientMain client, JsonClient machine, String reader) {
-            client.print(ReaderAnswers.confirmed(await(machine.addReader(reader, JsonClient.bookmark(after)))));
+        void run(ClientMain client, JsonShards machine, String reader) {
+            client.print(await(machine.addReader(reader, JsonClient.bookmark(after))));
         }
     }
 
     @Command(name = "read", description = "Prints the next events of a reader, up to 1000, and confirms none.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Read extends OfReader {
         @Option(
                 names = "--after",
@@ -100,16 +108,16 @@ final class ReaderVerbs extends Verb {
         private Optional<Duration> wait = Optional.empty();
 
         @Override
-        void run(ClientMain client, JsonClient machine, String reader) {
-            ReaderRequests readers = machine.readers(true);
-            List<Event<byte[]>> events =
-                    await(readers.read(reader, JsonClient.bookmark(after), MachineVerbs.checkedWait(wait)));
-            client.print(ReaderAnswers.of(events));
+        void run(ClientMain client, JsonShards machine, String reader) {
+
+            List<Event<byte[]>> events = await(machine.events(
+                    reader, JsonClient.bookmark(after), MachineVerbs.checkedWait(wait), new ShardWaits()));
+            client.print(ReaderAnswers.of(events, machine.shards().set()));
         }
     }
 
     @Command(name = "confirm", description = "Says that a reader has handled all events up to POSITION.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Confirm extends OfReader {
         @Parameters(
                 index = "1",
@@ -118,21 +126,19 @@ final class ReaderVerbs extends Verb {
         private String position;
 
         @Override
-        void run(ClientMain client, JsonClient machine, String reader) {
-            client.print(ReaderAnswers.confirmed(
-                    await(machine.readers(false).confirm(reader, JsonClient.bookmark(Optional.of(position))))));
+        void run(ClientMain client, JsonShards machine, String reader) {
+            client.print(await(machine.confirm(reader, JsonClient.bookmark(Optional.of(position)))));
         }
     }
 
     @Command(
             name = "remove",
             description = "Removes a reader, and the events that only it needs. After the last one, no event is kept.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Remove extends OfReader {
         @Override
-        void run(ClientMain client, JsonClient machine, String reader) {
-            client.print(
-                    ReaderAnswers.removed(reader, await(machine.readers(false).remove(reader))));
+        void run(ClientMain client, JsonShards machine, String reader) {
+            client.print(await(machine.removeReader(reader)));
         }
     }
 }

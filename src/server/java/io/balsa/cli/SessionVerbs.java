@@ -14,11 +14,13 @@ import io.balsa.protocol.SessionList;
 import io.balsa.show.Answer;
 import io.balsa.show.Covers;
 import io.balsa.show.SessionTable;
+import io.balsa.show.machine.SetSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,12 +34,16 @@ import picocli.CommandLine.Parameters;
 final class SessionVerbs {
 
     @Command(name = "open", description = "Opens a session and prints its id.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Open extends Verb {
         @Override
         void run(ClientMain client) {
-            long session = await(client.cluster().openSession());
-            client.print(Answer.of(Map.of("session", session), Long.toString(session)));
+            SetSession session =
+                    new SetSession(await(client.groups().openAll(Cluster::openSession, Cluster::closeSession)));
+            Object json = client.namedSet().isPresent()
+                    ? session.toString()
+                    : session.ids().get(0);
+            client.print(Answer.of(Map.of("session", json), session.toString()));
         }
     }
 
@@ -86,23 +92,43 @@ final class SessionVerbs {
     }
 
     @Command(name = "close", description = "Ends sessions, releases what they hold, and discards their stored replies.")
-    @Covers(Scope.GROUP)
+    @Covers(value = Scope.GROUP, sets = true)
     static final class Close extends Verb {
         @Parameters(index = "0", paramLabel = "SESSION", description = "An id from session open or session list.")
-        private long first;
+        private String first;
 
         @Parameters(index = "1..*", paramLabel = "MORE", description = "Further ids.")
-        private List<Long> more = new ArrayList<>();
+        private List<String> more = new ArrayList<>();
 
         @Override
         void run(ClientMain client) {
-            List<Long> sessions = new ArrayList<>(more);
-            sessions.add(0, first);
-            if (sessions.stream().anyMatch(session -> session < 1)) {
+            List<List<Long>> sessions = Stream.concat(Stream.of(first), more.stream())
+                    .map(text -> ids(client, text))
+                    .toList();
+            if (sessions.stream().anyMatch(ids -> ids.get(0) < 1)) {
                 throw Failure.usage("the session must be 1 or more", Advice.run("session open gives one"));
             }
-            close(client, sessions);
+            if (client.namedSet().isEmpty()) {
+                close(client, sessions.stream().map(ids -> ids.get(0)).toList());
+            } else {
+                sessions.forEach(ids ->
+                        await(client.groups().changeEach((number, shard) -> shard.closeSession(ids.get(number)))));
+            }
             client.print(Answer.of(Map.of("ok", true), "OK"));
+        }
+    }
+
+    /** Returns the id of a session in each group that the command line names. */
+    private static List<Long> ids(ClientMain client, String session) {
+        if (client.namedSet().isPresent()) {
+            return SetSession.parse(session, client.groups().count()).ids();
+        }
+        try {
+            return List.of(Long.parseLong(session));
+        } catch (NumberFormatException other) {
+            throw Failure.usage(
+                    "'" + session + "' is not a whole number",
+                    "give the id from session open; that of a set needs --set");
         }
     }
 
@@ -118,7 +144,7 @@ final class SessionVerbs {
                     required = true,
                     paramLabel = "ID",
                     description = "A session that session open has opened.")
-            private long session;
+            private String session;
 
             @Option(
                     names = "--seq",
@@ -133,17 +159,20 @@ final class SessionVerbs {
         }
 
         /** @throws Failure when the options name no command of a session */
-        void check() {
-            if (pair != null && (pair.session < 1 || pair.sequence < 1)) {
+        void check(ClientMain client) {
+            if (pair != null && (ids(client, pair.session).get(0) < 1 || pair.sequence < 1)) {
                 throw Failure.usage(
                         "--session and --seq must be 1 or more", Advice.run("session open gives a session"));
             }
         }
 
         /** Submits the command, under the session and sequence if they are given. */
-        CompletionStage<Applied> send(Cluster cluster, byte[] command) {
-            check();
-            return pair == null ? cluster.submit(command) : cluster.submit(pair.session, pair.sequence, command);
+        CompletionStage<Applied> send(ClientMain client, byte[] command) {
+            check(client);
+            Cluster cluster = client.cluster();
+            return pair == null
+                    ? cluster.submit(command)
+                    : cluster.submit(ids(client, pair.session).get(client.shard()), pair.sequence, command);
         }
     }
 }

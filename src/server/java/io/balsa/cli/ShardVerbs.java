@@ -7,11 +7,14 @@ import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.ShardAdmin;
 import io.balsa.model.Scope;
+import io.balsa.model.ShardSet;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.MoveShards;
 import io.balsa.protocol.reply.AdminReply.ShardList;
 import io.balsa.show.Covers;
 import io.balsa.show.ShardTable;
 import java.util.List;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,8 +22,13 @@ import picocli.CommandLine.Parameters;
 /** The verbs that show and move shards. The cluster carries a plan out by itself; a verb only watches. */
 @Command(
         name = "shard",
-        description = "Shows or moves the groups of raft.shards.",
-        subcommands = {ShardVerbs.ShowList.class, ShardVerbs.Balance.class, ShardVerbs.Drain.class})
+        description = "Shows, moves or removes the groups of raft.shards.",
+        subcommands = {
+            ShardVerbs.ShowList.class,
+            ShardVerbs.Balance.class,
+            ShardVerbs.Drain.class,
+            ShardVerbs.Remove.class
+        })
 final class ShardVerbs {
 
     @Command(name = "list", description = "Lists the shards with their nodes, leaders, sizes and moves.")
@@ -54,7 +62,7 @@ final class ShardVerbs {
 
     @Command(
             name = "balance",
-            description = "Moves shards until all members have about as many. Run it after you have added nodes.")
+            description = "Adds missing replicas, and evens out the shards of all members. Run it after adding nodes.")
     @Covers(Scope.CLUSTER)
     static final class Balance extends MoveVerb {
         @Option(names = "--include", paramLabel = "ID", description = "A drained member that may get shards again.")
@@ -80,6 +88,34 @@ final class ShardVerbs {
         }
     }
 
+    @Command(
+            name = "remove",
+            description = "Removes a set, and deletes its folders on all nodes. Its name cannot be used again.")
+    @Covers(Scope.CLUSTER)
+    static final class Remove extends Verb {
+        @Parameters(paramLabel = "SET", description = "The name of the set.")
+        private String name;
+
+        @Option(names = "--dry-run", description = "Only shows what would be deleted.")
+        private boolean dryRun;
+
+        @Option(names = "--i-accept-data-loss", description = "Needed unless the set is an empty key-value store.")
+        private boolean withData;
+
+        @Override
+        void run(ClientMain client) {
+            ShardAdmin shards = client.administration().shards();
+            ShardList found = await(shards.remove(new AdminQuestion.RemoveShards(name, withData, true)));
+            client.print(ShardTable.ofRemoval(name, found));
+            if (!dryRun) {
+                await(shards.remove(new AdminQuestion.RemoveShards(name, withData, false)));
+                client.output()
+                        .remark(name + " is removed. Now delete raft.shards." + name
+                                + " from the settings of all nodes");
+            }
+        }
+    }
+
     /** Returns the group that has a key, by the count that the cluster's log has for its set. */
     static String groupOf(String setAndKey, Cluster main) {
         String[] parts = new String(Verb.bytes(setAndKey), UTF_8).split("/", 2);
@@ -88,13 +124,23 @@ final class ShardVerbs {
                     "--shard needs a set and a key",
                     "write --shard accounts/acme, or name the shard: --group accounts-7");
         }
-        return await(main.administration().shards().sets()).stream()
-                .filter(set -> set.name().equals(parts[0]))
+        ShardSet set = find(parts[0], main);
+        return set.group(set.shardOf(parts[1]));
+    }
+
+    /** Returns a set as the cluster's log has it. It waits for slow members only if the first one lacks the set. */
+    static ShardSet find(String name, Cluster main) {
+        Predicate<ShardSet> isMeant = set -> set.name().equals(name);
+        return main.shardSets().stream()
+                .filter(isMeant)
                 .findFirst()
-                .map(set -> set.group(set.shardOf(parts[1])))
+                .or(() -> await(main.administration().shards().sets()).stream()
+                        .filter(isMeant)
+                        .findFirst())
                 .orElseThrow(() -> Failure.usage(
-                        "the cluster has no set of shards \"" + parts[0] + "\"",
-                        "client.sh shard list shows all shards"));
+                        "the cluster has no set of shards \"" + name + "\"",
+                        "client.sh shard list shows all shards; client.sh diagnose says if a declared set"
+                                + " is not placed yet, or was removed"));
     }
 
     private static void follow(ClientMain client, MoveShards question) {

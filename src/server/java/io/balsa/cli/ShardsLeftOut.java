@@ -2,13 +2,12 @@ package io.balsa.cli;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
-import io.balsa.model.Scope;
 import io.balsa.model.ShardSet;
 import io.balsa.show.ClusterView;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Keeps the answer of one group from passing for that of a set. Verbs of {@link Scope#SET} cover one group. */
+/** Keeps the answer of one group from passing for that of a set.  */
 record ShardsLeftOut(ClientMain client) {
     /** Says what the verb covers, unless the user has named that group or there is no other. */
     void remark() {
@@ -16,11 +15,12 @@ record ShardsLeftOut(ClientMain client) {
             client.output()
                     .remark("note: this covers all of " + client.namedGroup().orElseThrow()
                             + ", which other routing keys share");
-        } else if (client.namedGroup().isEmpty()) {
+        } else if (!hasChosen()) {
             List<ShardSet> sets = knownSets();
             if (!sets.isEmpty()) {
                 client.output()
-                        .remark("note: this leaves out the shards of " + names(sets) + "; --group names a group");
+                        .remark("note: this leaves out the shards of " + names(sets)
+                                + "; --set names a set, and --group a group");
             }
         }
     }
@@ -31,7 +31,7 @@ record ShardsLeftOut(ClientMain client) {
      * @throws Failure when shards may have such keys, and the user has named no group
      */
     void refuse() {
-        if (client.namedGroup().isPresent()) {
+        if (hasChosen()) {
             return;
         }
         ClusterView main = client.cluster().view();
@@ -41,9 +41,12 @@ record ShardsLeftOut(ClientMain client) {
             throw new Failure(
                     ClientExitCode.UNSAFE,
                     "this would miss the keys in the shards of " + names(sets) + "; nothing was done",
-                    "run it for each group that you mean, with --group " + main.group() + ", --group "
-                            + sets.get(0).group(0) + " and so on; client.sh shard list names the shards");
+                    "run it with --set " + sets.get(0).name() + ", or with --group " + main.group());
         }
+    }
+
+    private boolean hasChosen() {
+        return client.namedGroup().isPresent() || client.namedSet().isPresent();
     }
 
     private static String names(List<ShardSet> sets) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "The first = ends a key. Example:",
             "client.sh txn --if stock/apples=1 --if-absent sold --put sold=1 --delete stock/apples"
         })
-@Covers(Scope.GROUP)
+@Covers(value = Scope.GROUP, sets = true)
 final class TransactionVerb extends Verb {
     @Option(names = "--if", paramLabel = "KEY=VALUE", description = "The key must have this value.")
     private List<String> equal = List.of();

@@ -39,6 +39,7 @@ abstract class Verb implements Callable<Integer> {
     public final Integer call() {
         ClientMain client = (ClientMain) spec.root().userObject();
         client.requireSameCluster();
+        client.checkSet(getClass().getAnnotation(Covers.class));
         client.findShard();
         Scope scope = scope();
         if (scope == Scope.SET && isEndless()) {

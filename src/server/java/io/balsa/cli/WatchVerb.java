@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
                     + " present value. The nodes remember the newest changes only: after a long interruption or a"
                     + " restore, a line with gap says that changes are missing, and the present values follow."
         })
-@Covers(Scope.SET)
+@Covers(value = Scope.SET, sets = true)
 final class WatchVerb extends Verb {
     /** How long a node waits for a change before the client asks again. */
     static final Duration WAIT = Duration.ofSeconds(30);
@@ -56,10 +56,30 @@ final class WatchVerb extends Verb {
                     + " was restored since, the first line is a gap.")
     private Optional<Long> saved = Optional.empty();
 
+    @Option(
+            names = "--after",
+            paramLabel = "POSITION",
+            description = "With --set, in place of --from: goes on after a line \"position\" of an earlier watch.")
+    private Optional<String> position = Optional.empty();
+
     private long generation = KvQuery.ChangesInGeneration.ANY;
 
     @Override
     void run(ClientMain client) {
+        boolean coversSet = client.namedSet().isPresent() && (key == null || prefix);
+        if (coversSet ? from.isPresent() || saved.isPresent() : position.isPresent()) {
+            throw Failure.usage(
+                    "each shard has its own indexes",
+                    "use --after for a prefix in a set, and --from for one key or one group");
+        } else if (coversSet) {
+            untilInterrupted(() -> new SetWatch(client, bytes(key == null ? "" : key)).run(position));
+        } else {
+            client.namedSet().ifPresent(any -> client.routeBy(key(key)));
+            watchGroup(client);
+        }
+    }
+
+    private void watchGroup(ClientMain client) {
         if (from.isPresent() && from.get() < 1) {
             throw Failure.usage("--from must be 1 or more", "the log begins at index 1");
         }

@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.client.PerShard;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
@@ -15,6 +16,8 @@ import io.balsa.http.api.LockRoutes;
 import io.balsa.http.api.MachineRoutes;
 import io.balsa.http.api.PrefixRoutes;
 import io.balsa.http.api.ReaderRoutes;
+import io.balsa.http.api.SessionRoutes;
+import io.balsa.http.api.SetRoutes;
 import io.balsa.http.api.ShardRoutes;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.Responses;
@@ -31,9 +34,11 @@ import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.model.Scope;
 import io.balsa.model.ShardSet;
 import io.balsa.shard.ShardHealth;
+import io.balsa.show.machine.ShardWaits;
 import io.balsa.tls.CredentialFiles;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Puts the routes of all subjects together, with the limits that they share. */
@@ -60,7 +65,7 @@ final class AllRoutes {
         this.connections = connections;
         this.waiting = new WaitingRequests(
                 config.http().limits().waiting(), config.client().maxPendingBytes(), connections::hasBacklog);
-        this.tunnels = new TunnelRoutes(config, waiting, files);
+        this.tunnels = new TunnelRoutes(config, waiting, files, this::forTunnels);
         this.bodies = new BodyLimit(2 * config.client().maxPendingBytes());
         NodeMeters meters = setup.listener().meters();
         meters.waiting(waiting::count);
@@ -75,8 +80,7 @@ final class AllRoutes {
                 ofAnyGroup(main, setup.keyValues()),
                 aliases(setup, main),
                 new DashboardRoutes(settings, httpAddresses).routes(),
-                tunnels.routes(
-                        main, settings.group(), () -> setup.view().leader().isPresent()),
+                tunnels.routes(settings.group()),
                 events(setup),
                 new ShardRoutes(main, setup.shards()).routes()));
         return Stream.concat(ordinary.map(route -> naming(settings.group(), route)), probes(setup, main, connections))
@@ -90,19 +94,42 @@ final class AllRoutes {
                         ofAnyGroup(
                                 gateway,
                                 setup.shards().declared().machines().get(set).isKeyValues()),
-                        tunnels.routes(gateway, group, () -> setup.shards()
-                                .leaderOf(group)
-                                .isPresent())))
+                        tunnels.routes(group)))
                 .map(route -> naming(group, route))
                 .toList();
+    }
+
+    /** Returns the routes of a whole set. */
+    List<Route> ofSet(ShardSet set) {
+        boolean keyValues = setup.shards().declared().machines().get(set).isKeyValues();
+        PerShard<Gateway> shards = PerShard.of(set, group -> main.ofShard(set, group));
+        PerShard<List<Route>> ofShards = shards.map((number, shard) -> ofAnyGroup(shard, keyValues).stream()
+                .map(route -> naming(set.group(number), route))
+                .toList());
+        return limited(Stream.of(new SetRoutes(shards, ofShards, waiting, keyValues).routes()))
+                .toList();
+    }
+
+    private Optional<TunnelRoutes.Group> forTunnels(String group) {
+        if (group.equals(setup.config().settings().group())) {
+            return Optional.of(
+                    new TunnelRoutes.Group(main, () -> setup.view().leader().isPresent()));
+        }
+        return setup.shards().declared().sets().stream()
+                .filter(set -> set.groups().contains(group))
+                .findFirst()
+                .map(set -> new TunnelRoutes.Group(
+                        main.ofShard(set, group),
+                        () -> setup.shards().leaderOf(group).isPresent()));
     }
 
     private List<Route> ofAnyGroup(Gateway gateway, boolean keyValues) {
         return Stream.of(
                         keyValues(gateway, keyValues),
                         new CommandRoutes(gateway, keyValues).routes(),
+                        new SessionRoutes(PerShard.single(gateway)).routes(),
                         new MachineRoutes(gateway, waiting).routes(),
-                        new ReaderRoutes(gateway, waiting).routes(),
+                        new ReaderRoutes(PerShard.single(gateway), waiting, new ShardWaits()).routes(),
                         new LockRoutes(gateway, waiting).routes(),
                         new ClusterRoutes(gateway, setup.config().actorSystemConfig()).routes(),
                         new DiagnosisRoutes(gateway).routes(),

@@ -1,5 +1,7 @@
 package io.balsa.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.client.tunnel.WebSocket;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -18,7 +21,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * Finds the group that a request is for. On a node with shards, a path may begin with {@code /groups/NAME}, or
- * with {@code /shards/SET/KEY} for the shard of a key. Any other is for the main group.
+ * with {@code /shards/SET/KEY} for the shard of a key, or with {@code /sets/SET} for a whole set. Any other is for the
+ * main group.
  */
 final class GroupRoutes {
     private final HttpServer.Setup setup;
@@ -28,6 +32,8 @@ final class GroupRoutes {
 
     /** Only shards that the node declares, so that clients cannot make it grow. */
     private final Map<String, Group> shards = new ConcurrentHashMap<>();
+
+    private final Map<ShardSet, RouteTable> sets = new ConcurrentHashMap<>();
 
     /** The routes of a group, and what its answers say about it. */
     record Group(
@@ -67,7 +73,9 @@ final class GroupRoutes {
         } else if (path.get(0).equals("groups")) {
             return named(path.get(1), path, 2);
         } else if (path.get(0).equals("shards") && path.size() > 2) {
-            return ofKey(path);
+            return inSet(path, set -> named(set.group(set.shardOf(path.get(2))), path, 3));
+        } else if (path.get(0).equals("sets")) {
+            return inSet(path, set -> ofSet(set, path.subList(2, path.size())));
         }
         Optional<String> shard = request.getHeader(WebSocket.SHARD)
                 .map(HttpHeader::value)
@@ -76,14 +84,20 @@ final class GroupRoutes {
     }
 
     /** The count comes from the log, because this node's settings may have a wrong one. */
-    private Found ofKey(List<String> path) {
+    private Found inSet(List<String> path, Function<ShardSet, Found> find) {
         String name = path.get(1);
-        Optional<ShardSet> placed = setup.shards().map().sharding().layout(name).map(ShardLayout::set);
+        Optional<ShardSet> placed = setup.shards()
+                .map()
+                .sharding()
+                .layout(name)
+                .map(ShardLayout::set)
+                .filter(setup.shards().declared().machines()::containsKey);
         if (placed.isPresent()) {
-            return named(placed.get().group(placed.get().shardOf(path.get(2))), path, 3);
+            return find.apply(placed.get());
         }
         boolean isDeclared =
-                setOfGroup.values().stream().anyMatch(set -> set.name().equals(name));
+                setOfGroup.values().stream().anyMatch(set -> set.name().equals(name))
+                        && !setup.shards().map().sharding().isRemoved(name);
         return new Found(
                 main,
                 path,
@@ -92,6 +106,22 @@ final class GroupRoutes {
                                 ? HttpProblem.unavailable(
                                         "the shards " + name + " are not placed yet; the leader's log says why")
                                 : unknown("set " + name)));
+    }
+
+    /** The answer about one key has the generation of its shard. A position has those of all shards in itself. */
+    private Found ofSet(ShardSet set, List<String> path) {
+        RouteTable table = sets.computeIfAbsent(set, first -> new RouteTable(all.ofSet(set)));
+        LongSupplier generation = () -> setup.shards()
+                .generationOf(set.group(set.shardOf(
+                        ShardSet.routingKeyOf(path.get(path.size() - 1).getBytes(UTF_8)))));
+        Optional<HttpProblem> problem = table.find(path).isEmpty()
+                ? Optional.of(HttpProblem.of(
+                        ProblemType.NO_SUCH_RESOURCE,
+                        "a set has only /api/v1/kv, commands, queries, locks, sessions and readers; write a"
+                                + " slash in a key as %2F. Other paths are below /groups/"
+                                + set.group(0) + " and so on"))
+                : Optional.empty();
+        return new Found(new Group(set.name(), false, table, Optional::empty, generation), path, problem);
     }
 
     private Found named(String group, List<String> path, int prefix) {

@@ -182,7 +182,12 @@ final class Router {
         return body.thenCompose(bytes -> answerWhole(routed, bytes, route).handle((response, failure) -> {
             String outcome =
                     failure == null ? "ok" : HttpProblem.of(failure).type().code();
-            audit.done(who, target(request) + (group.isShard() ? " in " + group.name() : ""), bytes, outcome);
+            audit.done(
+                    who,
+                    target(request)
+                            + (group.name().equals(setup.config().settings().group()) ? "" : " in " + group.name()),
+                    bytes,
+                    outcome);
             if (failure != null) {
                 throw new CompletionException(failure);
             }

@@ -1,6 +1,7 @@
 package io.balsa.launcher;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import io.balsa.config.ConfigWarnings;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
@@ -55,11 +56,16 @@ final class DevelopmentNode {
      * @throws io.balsa.config.BadConfigException when one of them is invalid
      */
     DevelopmentNode(int port, boolean temporary, Map<String, String> environment) {
-        this(port, temporary, environment, ConfigWarnings::log);
+        this(port, temporary, Map.of(), environment, ConfigWarnings::log);
     }
 
-    /** Does the same, and hands over the warnings about the variables instead of logging them. */
-    DevelopmentNode(int port, boolean temporary, Map<String, String> environment, Consumer<Problem> warnings) {
+    /** Does the same with the count of each set of shards, and hands over the warnings instead of logging them. */
+    DevelopmentNode(
+            int port,
+            boolean temporary,
+            Map<String, Integer> shards,
+            Map<String, String> environment,
+            Consumer<Problem> warnings) {
         this.port = port;
         this.temporaryFolder = temporary ? Optional.of(unusedFolder()) : Optional.empty();
         String name = port == DEFAULT_PORT ? "dev" : "dev-" + port;
@@ -72,11 +78,14 @@ final class DevelopmentNode {
                 "pekko://raft@" + HOST + ":" + port + "/user/raft",
                 "raft.membership.listen-before-founding",
                 "off",
+                "raft.development",
+                "on",
                 "raft.http.enabled",
                 "on",
                 "raft.http.host",
                 HOST));
         temporaryFolder.ifPresent(folder -> settings.put("raft.data-dir", folder.toString()));
+        shards.forEach((set, count) -> settings.put(ConfigUtil.joinPath("raft", "shards", set, "count"), count));
         this.config = NodeConfig.ofOptions(ConfigFactory.parseMap(settings, "--dev"), environment, warnings);
     }
 

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -61,6 +63,12 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(names = "--temporary", description = "With --dev: deletes the data when the node stops.")
     private boolean temporary;
+
+    @Option(
+            names = "--shards",
+            paramLabel = "SET=COUNT",
+            description = "With --dev: declares a set of shards, such as accounts=12.")
+    private Map<String, Integer> shards = new TreeMap<>();
 
     @Option(
             names = "--check",
@@ -124,6 +132,9 @@ final class NodeCommand implements Callable<Integer> {
         if (!development && (port != null || temporary)) {
             throw usage("--port and --temporary need --dev: for " + conf + ", change raft.peers and raft.data-dir");
         }
+        if (!development && !shards.isEmpty()) {
+            throw usage("--shards needs --dev: for " + conf + ", set raft.shards");
+        }
         if (port != null && (port < 1 || port > LAST_PORT)) {
             throw usage("--port " + port + " is not from 1 to " + LAST_PORT);
         }
@@ -135,7 +146,7 @@ final class NodeCommand implements Callable<Integer> {
 
     private DevelopmentNode developmentNode() {
         int own = port == null ? DevelopmentNode.DEFAULT_PORT : port;
-        return new DevelopmentNode(own, temporary, System.getenv(), this::warn);
+        return new DevelopmentNode(own, temporary, shards, System.getenv(), this::warn);
     }
 
     private void warn(Problem warning) {

@@ -43,6 +43,13 @@ public final class ChangeLine {
         return line(fields(index, "gap"), index, "gap", MISSING);
     }
 
+    /** Returns the line with the position from which the watch of a set can go on. */
+    public static Answer position(String position) {
+        Map<String, Object> json = fields(0, "position");
+        json.put("position", position);
+        return line(json, 0, "position", position);
+    }
+
     /** Returns a key and its value as a JSON object, with the names that they have in a change. */
     public static Map<String, Object> fields(KvReply.Pair pair) {
         Map<String, Object> json = new LinkedHashMap<>();

@@ -216,6 +216,7 @@ public record ClusterView(
         json.put("formatLevel", formatLevel());
         if (hasShards()) {
             json.put("shards", shardGroups().size());
+            json.put("sets", shardSets());
         }
         TextTable table = new TextTable(HEADINGS);
         nodes.values().forEach(node -> table.row(cells(node)));

@@ -13,4 +13,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 public @interface Covers {
     Scope value();
+
+    /** Whether the verb takes {@code --set}: it finds its shard itself, or covers all. */
+    boolean sets() default false;
 }

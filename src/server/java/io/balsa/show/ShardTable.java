@@ -15,6 +15,24 @@ public final class ShardTable {
     private ShardTable() {}
 
     public static Answer of(AdminReply.ShardList list) {
+        return of(
+                list.shards().size() + " shards, " + unsettled(list).size() + " to move"
+                        + (list.drained().isEmpty() ? "" : ", drained: " + String.join(",", list.drained())),
+                list);
+    }
+
+    /** Returns what the removal of a set deletes. */
+    public static Answer ofRemoval(String set, AdminReply.ShardList list) {
+        long bytes = list.shards().stream().mapToLong(ShardStatus::usedBytes).sum();
+        boolean isKnown =
+                list.shards().stream().allMatch(shard -> shard.leader().isPresent());
+        return of(
+                "removing " + set + " deletes " + list.shards().size() + " shards with " + (isKnown ? "" : "at least ")
+                        + bytes + " bytes of data",
+                list);
+    }
+
+    private static Answer of(String title, AdminReply.ShardList list) {
         record Fields(List<ShardStatus> shards, List<String> drained) {}
         TextTable table = new TextTable("SHARD", "LEADER", "NODES", "MISSING", "SIZE", "MOVE");
         for (ShardStatus shard : list.shards()) {
@@ -33,8 +51,6 @@ public final class ShardTable {
                                             .map(reason -> ", but " + reason)
                                             .orElse(""));
         }
-        String title = list.shards().size() + " shards, " + unsettled(list).size() + " to move"
-                + (list.drained().isEmpty() ? "" : ", drained: " + String.join(",", list.drained()));
         return Answer.of(new Fields(list.shards(), list.drained()), title, table);
     }
 

@@ -13,6 +13,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /**
  * Gives an application a node or a client, a {@link Coordination}, and the adapters for the libraries that it has. Each
@@ -36,6 +37,11 @@ public final class BalsaAutoConfiguration {
     @ConditionalOnMissingBean
     Coordination balsaCoordination(BalsaClient balsa) {
         return Coordination.of(balsa);
+    }
+
+    @Bean
+    static SetClients balsaSetClients(Environment environment) {
+        return new SetClients(environment);
     }
 
     @Bean

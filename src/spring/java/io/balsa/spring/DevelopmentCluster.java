@@ -42,12 +42,20 @@ final class DevelopmentCluster {
             rest = rest.withoutPath(path);
         }
         Map<String, String> own = Map.of(
-                "raft.cluster-id", "dev",
-                "raft.node-id", "dev",
-                "raft.peers.dev", address,
-                "raft.data-dir", folder.toString(),
-                "raft.membership.listen-before-founding", "off",
-                "raft.warmup", "off");
+                "raft.cluster-id",
+                "dev",
+                "raft.node-id",
+                "dev",
+                "raft.peers.dev",
+                address,
+                "raft.data-dir",
+                folder.toString(),
+                "raft.membership.listen-before-founding",
+                "off",
+                "raft.development",
+                "on",
+                "raft.warmup",
+                "off");
         return rest.withFallback(ConfigFactory.parseMap(own, "the development node"));
     }
 

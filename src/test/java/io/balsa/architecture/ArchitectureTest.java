@@ -165,7 +165,9 @@ final class ArchitectureTest {
             Map.entry("cli.program", List.of("cli.failure")),
             Map.entry("cli.bench", List.of()),
             Map.entry("cli.prompt", List.of("config")),
-            Map.entry("cli.bulk", List.of("cli.failure", "cli.offline", "kv", "protocol", "show")),
+            Map.entry(
+                    "cli.bulk",
+                    List.of("cli.failure", "cli.offline", "client", "coordination", "kv", "protocol", "show")),
             Map.entry("http.handler", List.of("client", "config", "coordination", "kv", "protocol", "show", "tls")),
             Map.entry("http.access", List.of("http.handler", "config", "tls")),
             Map.entry("http.socket", List.of("http.handler", "config", "tls")),

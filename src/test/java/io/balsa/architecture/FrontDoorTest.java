@@ -37,7 +37,7 @@ final class FrontDoorTest {
 
         assertThat(door(balsa).filter(JavaClass::isTopLevelClass))
                 .as("mark a new public class @LowLevel, or add it to embedding.md and overview.html")
-                .hasSizeLessThan(39)
+                .hasSizeLessThan(40)
                 .allMatch(type -> overview.contains("{@link " + type.getName() + "}"))
                 .extracting(JavaClass::getSimpleName)
                 .containsExactlyInAnyOrderElementsOf(taught);

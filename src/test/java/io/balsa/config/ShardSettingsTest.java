@@ -22,7 +22,7 @@ final class ShardSettingsTest {
     @Test
     void numbersMayBeTextsAndThreeReplicasAreTheDefault() {
         assertThat(ShardSettings.of(node("zone = east, shards { b.count = \"2\", a { count = 1, replicas = 5 } }")))
-                .isEqualTo(new ShardSettings(List.of(new ShardSet("a", 1, 5), new ShardSet("b", 2, 3)), "east"));
+                .isEqualTo(new ShardSettings(List.of(new ShardSet("a", 1, 5), new ShardSet("b", 2, 3)), "east", false));
     }
 
     @ParameterizedTest

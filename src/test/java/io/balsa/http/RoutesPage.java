@@ -25,7 +25,8 @@ public final class RoutesPage {
 
             - **The role** of a route matters once [tokens or HTTPS](security.md#http) are on. The role `read` is
               checked only with `raft.http.protect-reads`.
-            - **The scope** matters with [shards](shards.md#scopes). Put `/groups/NAME` or `/shards/SET/KEY` before a
+            - **The scope** matters with [shards](shards-operations.md#scopes). Put `/sets/SET`, `/groups/NAME` or
+              `/shards/SET/KEY` before a
               path to ask one group. Without such a prefix, a route of scope *group* or *set* covers only `main`, and
               one of scope *cluster* covers all groups. The header `Raft-Group` names the one group that has answered.
             - **A duration** is a number with `ms`, `s`, `m`, `h` or `d`. Without a unit it is in seconds.

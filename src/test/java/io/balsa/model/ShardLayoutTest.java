@@ -30,12 +30,15 @@ final class ShardLayoutTest {
 
     @Test
     void layoutsSurviveTheirEntry() {
-        Decisions decisions = Decisions.NONE.with(new Sharding(
-                List.of(layout("accounts", 99), layout("orders", 1)),
-                List.of(NodeId.of("drained")),
-                Optional.of(new ShardOrder(7, List.of(NodeId.of("n1"))))));
+        Decisions decisions = Decisions.NONE
+                .with(new Sharding(
+                        List.of(layout("accounts", 99), layout("orders", 1)),
+                        List.of(NodeId.of("drained")),
+                        Optional.of(new ShardOrder(7, List.of(NodeId.of("n1")))),
+                        List.of(new RemovedSet(new ShardSet("old", 4, 5), true))))
+                .allotting(Optional.of(new Allotment(1, Long.MAX_VALUE)));
         Payload change = new Payload.Reconfigure(
-                Configuration.NONE.atFormatLevel(FormatLevel.FIFTH).with(decisions));
+                Configuration.NONE.atFormatLevel(FormatLevel.SIXTH).with(decisions));
 
         byte[] bytes = Entries.of(new LogEntry(new EntryId(1, 1), 0, change)).toByteArray();
 

@@ -83,14 +83,14 @@ final class ShardPlacementTest {
     void tooFewNodesOrZonesAreNamedWithTheNextStep() {
         ShardSet set = new ShardSet("accounts", 4, 3);
 
-        assertThat(ShardPlacement.obstacle(set, nodes(2, n -> "")).orElseThrow())
+        assertThat(ShardPlacement.obstacle(set, nodes(2, n -> ""), 3).orElseThrow())
                 .contains("[n0, n1]. Add nodes");
-        assertThat(ShardPlacement.obstacle(set, nodes(4, n -> "z" + n % 2)).orElseThrow())
+        assertThat(ShardPlacement.obstacle(set, nodes(4, n -> "z" + n % 2), 3).orElseThrow())
                 .contains("[z0, z1]. Add zones");
-        assertThat(ShardPlacement.obstacle(set, nodes(4, n -> n == 3 ? "" : "z" + n))
+        assertThat(ShardPlacement.obstacle(set, nodes(4, n -> n == 3 ? "" : "z" + n), 3)
                         .orElseThrow())
                 .contains("[n3] name no zone");
-        assertThat(ShardPlacement.obstacle(set, nodes(3, n -> ""))).isEmpty();
+        assertThat(ShardPlacement.obstacle(set, nodes(3, n -> ""), 3)).isEmpty();
     }
 
     private static ShardLayout layout(List<List<NodeId>> shards) {

@@ -19,10 +19,12 @@ final class AdminQuestionTest {
     private static final AdminQuestion SKIP = new AdminQuestion.Skip(5);
     private static final AdminQuestion TRANSFER = new AdminQuestion.Transfer(Optional.empty());
     private static final AdminQuestion MEMBERS = new AdminQuestion.ChangeMembers(Members.removing("n1", "n2"));
+    private static final AdminQuestion REMOVE = new AdminQuestion.RemoveShards("accounts", true, false);
     private static final AdminQuestion MOVE = new AdminQuestion.MoveShards(List.of("n1"), List.of("n2"), true);
     private static final AdminQuestion OF_SHARD = new AdminQuestion.OfGroup("accounts-7", SKIP);
     private static final List<AdminQuestion> ALL = Stream.concat(
-                    Arrays.stream(Plain.values()), Stream.of(LOG, BACKUP, SKIP, TRANSFER, MEMBERS, MOVE, OF_SHARD))
+                    Arrays.stream(Plain.values()),
+                    Stream.of(LOG, BACKUP, SKIP, TRANSFER, MEMBERS, MOVE, REMOVE, OF_SHARD))
             .toList();
 
     @Test

@@ -40,6 +40,7 @@ final class GrowingMessagesTest {
             "Hello.replica.diverged",
             "Hello.replica.skipCauses",
             "Hello.replica.wallMillis",
+            "Hello.replica.quotaOffer",
             "Hello.replica.shards.machines",
             "Hello.replica.shards.led.0.replaying",
             "Hello.replica.shards.led.0.obstacle",

@@ -251,6 +251,7 @@ final class SampleMessages {
                 new AdminReply.Transferred(1, 2, Optional.of(AdminReply.Transferred.Refusal.IN_VAIN)),
                 new AdminRequest.Refill(TARGET, 1, probe()),
                 new AdminRequest.ListShards(TARGET, 1, probe()),
+                new AdminRequest.RemoveShards(TARGET, 1, probe(), "accounts", true, false),
                 new AdminRequest.MoveShards(TARGET, 1, probe(), List.of("n1"), List.of("n2"), true),
                 new AdminReply.ShardList(1, List.of(SHARD), List.of("n1"), true),
                 new AdminReply.Foreign(1, "c2", "g"));
@@ -277,6 +278,7 @@ final class SampleMessages {
                 Optional.of(CODE.schemas()),
                 Optional.of(true),
                 Optional.of(List.of(new SkipCause(7, -3))),
-                Optional.of(1_800_000_000_000L));
+                Optional.of(1_800_000_000_000L),
+                Optional.of(new QuotaOffer(new QuotaOffer.Room(1, 2, 3, 4), QuotaOffer.Room.fixed(5))));
     }
 }

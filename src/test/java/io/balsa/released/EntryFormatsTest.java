@@ -2,6 +2,7 @@ package io.balsa.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.model.Allotment;
 import io.balsa.model.Configuration;
 import io.balsa.model.DateStamp;
 import io.balsa.model.Decisions;
@@ -11,6 +12,9 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.model.RemovedSet;
+import io.balsa.model.ShardSet;
+import io.balsa.model.Sharding;
 import io.balsa.model.SkipCause;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,6 +103,21 @@ final class EntryFormatsTest {
 
         assertThat(Arrays.copyOfRange(bytes, without, bytes.length)).containsExactly(2, 1, 'a', 2, 1, 'b', 0xAC, 2);
         assertThat(entries).extracting(LogEntry::payload).containsExactly(versioned);
+    }
+
+    @Test
+    void anAllotmentAndRemovedSetsFollowAllThatOlderClientsRead() {
+        Configuration plain = Configuration.NONE.atFormatLevel(FormatLevel.SIXTH);
+        Decisions decisions = Decisions.NONE
+                .allotting(Optional.of(new Allotment(300, 5)))
+                .with(Sharding.NONE.removing(List.of(new RemovedSet(new ShardSet("a", 2, 3), true))));
+
+        byte[] bytes =
+                block(List.of(new Payload.Reconfigure(plain.with(decisions)))).toByteArray();
+
+        int without = block(List.of(new Payload.Reconfigure(plain))).toByteArray().length;
+        assertThat(Arrays.copyOfRange(bytes, without, bytes.length))
+                .containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 0xAC, 2, 5, 1, 1, 'a', 2, 3, 1);
     }
 
     @Test

@@ -39,7 +39,7 @@ final class GroupSettingsTest {
                 Map.of(),
                 Set.of());
         Assignment shard = Assignment.of(map, layout, 0, node);
-        return GroupSettings.ofShard(node, shard, true);
+        return GroupSettings.ofShard(node, shard, true, sets);
     }
 
     @Test

@@ -36,6 +36,8 @@ final class ShardPlannerTest {
 
     private final Map<NodeId, Hello.DeclaredShards> declared = new TreeMap<>();
     private final Map<String, ShardReport> leaders = new TreeMap<>();
+    private Optional<Usage> ofMain = Optional.of(Usage.NONE);
+    private boolean hasSixthLevel = true;
     private Sharding sharding =
             Sharding.NONE.placing(ShardLayout.founding(SET, Collections.nCopies(4, FIRST.nodes()), new TreeMap<>()));
 
@@ -86,7 +88,7 @@ final class ShardPlannerTest {
     }
 
     private ShardPlanner planner() {
-        return new ShardPlanner(map(), leaders);
+        return new ShardPlanner(map(), new PlannedRoom(map(), leaders, ofMain, hasSixthLevel), hasSixthLevel);
     }
 
     private Sharding move(List<String> drain, String... include) throws ShardPlanner.Obstacle {
@@ -102,17 +104,21 @@ final class ShardPlannerTest {
     @Test
     void aMoveThatWouldPutAShardAboveItsQuotaIsRefused() {
         declare(NEW, 4, SET);
+        assertThatThrownBy(() -> move(List.of())).hasMessageStartingWith("the groups on n4 would need");
+        hasSixthLevel = false;
 
         assertThatThrownBy(() -> move(List.of()))
                 .hasMessageContaining("its quota on n4 would be " + MIB + ". Raise raft.quota");
     }
 
     @Test
-    void aSetThatWouldPutAnotherAboveItsQuotaIsNotPlaced() {
+    void aSetThatWouldPutAnotherAboveItsFixedPartWaitsForLevelSix() throws Exception {
         ShardSet orders = new ShardSet("orders", 1, 3);
         NODES.forEach(node -> declare(node, 16, SET, orders));
+        assertThat(planner().place(orders, new TreeMap<>()).sets()).contains(orders);
+        hasSixthLevel = false;
 
-        assertThatThrownBy(() -> planner().place(orders, new TreeMap<>(), Optional.of(Usage.NONE)))
+        assertThatThrownBy(() -> planner().place(orders, new TreeMap<>()))
                 .hasMessageStartingWith("accounts-0 has " + 2 * MIB);
     }
 
@@ -171,9 +177,9 @@ final class ShardPlannerTest {
     @Test
     void theFirstSetWaitsForTheSizeOfMain() {
         sharding = Sharding.NONE;
+        ofMain = Optional.empty();
 
-        assertThatThrownBy(() -> planner().place(SET, new TreeMap<>(), Optional.empty()))
-                .hasMessageContaining("has not applied its log");
+        assertThatThrownBy(() -> planner().place(SET, new TreeMap<>())).hasMessageContaining("has not applied its log");
     }
 
     @Test
@@ -187,5 +193,16 @@ final class ShardPlannerTest {
                 .allSatisfy(nodes -> assertThat(nodes).hasSize(3).isSubsetOf(NODES));
         assertThat(plan.drained()).isEmpty();
         assertThatThrownBy(() -> move(List.of("typo"))).hasMessageContaining("typo is none of the members");
+    }
+
+    @Test
+    void aSetHasFewerReplicasWhileItLacksNodes() throws Exception {
+        sharding = Sharding.ofMain(List.of(), NODES.subList(1, 4));
+        sharding = planner().place(SET, new TreeMap<>());
+
+        assertThat(sharding.layouts().get(0).replicas()).containsOnly(NODES.subList(0, 1));
+        assertThat(move(List.of(), "n2").layouts().get(0).replicas()).allMatch(nodes -> nodes.size() == 2);
+        assertThat(move(List.of(), "n2", "n3", "n4").layouts().get(0).replicas())
+                .allMatch(nodes -> nodes.size() == 3);
     }
 }

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 final class ShardsPageTest {
     /** A routing key is not a namespace: tenants of one shard would read and delete each other's keys. */
     @Test
-    void eachExampleHasItsTenantInTheNameOfItsKeyOrMap() throws IOException {
-        Pattern name = Pattern.compile("(?:accounts/acme put |accounts/acme/api/v1/kv/|\\.map\\(\")(\\S+)");
+    void eachExampleForOneShardHasItsTenantInTheNameOfItsKey() throws IOException {
+        Pattern name = Pattern.compile("accounts/acme put '?(\\S+)");
 
         assertThat(name.matcher(SitePages.read("shards.md")).results().map(example -> example.group(1)))
-                .hasSize(3)
-                .allMatch(key -> key.startsWith("acme"));
+                .isNotEmpty()
+                .allMatch(key -> key.startsWith("{acme}"));
     }
 }

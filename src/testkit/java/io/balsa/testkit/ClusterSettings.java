@@ -2,6 +2,8 @@ package io.balsa.testkit;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.config.ShardSettings;
+import io.balsa.model.ShardSet;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ final class ClusterSettings {
     private static final Config DEFAULTS = ConfigFactory.parseString("""
             raft.cluster-id = test
             raft.warmup = off
+            raft.development = on
             raft.membership.listen-before-founding = off
             raft.client.timeout = 30 s
             raft.storage.segment-size = 1 MiB
@@ -42,6 +45,15 @@ final class ClusterSettings {
             }
         }
         return settings;
+    }
+
+    /** @throws IllegalArgumentException when the name or the count is not valid */
+    static Config ofSet(String set, int count) {
+        return ConfigFactory.parseMap(Map.of(keyOf(set) + ".count", new ShardSet(set, count, 3).count()));
+    }
+
+    static String keyOf(String set) {
+        return ShardSettings.SECTION + "." + ShardSet.checkName(set);
     }
 
     static Config of(Config settings, Path folder, List<TestNode> nodes) {

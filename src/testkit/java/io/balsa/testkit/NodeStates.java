@@ -1,9 +1,11 @@
 package io.balsa.testkit;
 
 import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.MachineVersion;
 import java.util.HashMap;
 import java.util.List;
@@ -18,8 +20,14 @@ final class NodeStates {
 
     /** Asks all running nodes. */
     NodeStates(List<TestNode> nodes) {
+        this(nodes, Optional.empty());
+    }
+
+    /** Asks them about a shard, or else about the main group. */
+    NodeStates(List<TestNode> nodes, Optional<String> shard) {
         this.nodes = nodes;
-        nodes.forEach(node -> node.process().flatMap(RunningNode::status).ifPresent(own -> statuses.put(node, own)));
+        nodes.forEach(node ->
+                node.process().flatMap(running -> running.status(shard)).ifPresent(own -> statuses.put(node, own)));
     }
 
     Status of(TestNode node) {
@@ -100,6 +108,23 @@ final class NodeStates {
 
     private static FormatLevels formats(Status status) {
         return status.formats().orElseThrow();
+    }
+
+    boolean isPoisoned() {
+        return statuses.values().stream()
+                .flatMap(own -> own.alarms().stream())
+                .map(Alarm::name)
+                .anyMatch(Alarm.POISON_COMMAND::equals);
+    }
+
+    /** Whether a majority of these nodes runs on one side of all partitions. */
+    boolean canElect(List<NodeId> voters) {
+        return nodes.stream()
+                .filter(node -> node.isRunning() && voters.contains(NodeId.of(node.id())))
+                .collect(Collectors.groupingBy(TestNode::side, Collectors.counting()))
+                .values()
+                .stream()
+                .anyMatch(count -> 2 * count > voters.size());
     }
 
     /** Returns a line for each node. */

@@ -10,17 +10,22 @@ import io.balsa.machine.context.Task;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
+import io.balsa.shard.LocalShards;
 import io.balsa.startup.ActorSystemStarter;
+import io.balsa.threads.ActorLog;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -43,9 +48,13 @@ final class RunningNode {
     private volatile boolean crashed;
 
     /** Starts the node, and returns when it has recovered from its folder. */
-    RunningNode(Config config, StateMachine machine, LongSupplier wallMillis) {
+    RunningNode(
+            Config config,
+            StateMachine machine,
+            Map<String, Supplier<? extends StateMachine>> shards,
+            LongSupplier wallMillis) {
         this.machine = machine;
-        this.raft = Raft.startWithClock(config, machine, wallMillis);
+        this.raft = Raft.startWithClock(config, machine, shards, wallMillis);
         this.system = raft.internals().system();
         this.failure = raft.internals().failure().toCompletableFuture();
         Config complete = system.settings().config();
@@ -83,9 +92,18 @@ final class RunningNode {
         MessageFilter.set(system, other, drop);
     }
 
-    /** Returns the status of the server; empty when it does not answer. */
-    Optional<AdminReply.Status> status() {
-        return ask(replyTo -> new AdminRequest.GetStatus(target, 1, replyTo)).map(AdminReply.Status.class::cast);
+    /** Returns the status of the server of a shard, or else of the main group; empty when none answers. */
+    Optional<AdminReply.Status> status(Optional<String> shard) {
+        Target group = new Target(target.cluster(), shard.orElse(target.group()));
+        return ask(replyTo -> new AdminRequest.GetStatus(group, 1, replyTo))
+                .filter(AdminReply.Status.class::isInstance)
+                .map(AdminReply.Status.class::cast)
+                .filter(status ->
+                        status.group().equals(group.group()) && !status.role().equals(ShardStatus.ABSENT));
+    }
+
+    LocalShards shards() {
+        return raft.internals().shards();
     }
 
     /** Asks this server to hand its leadership over, and waits until the attempt has ended. */
@@ -111,9 +129,11 @@ final class RunningNode {
     }
 
     /** Runs an action on the thread of the state machine. The action must not throw. */
-    void betweenCommands(Runnable action) {
+    void betweenCommands(Optional<String> shard, Runnable action) {
         boolean hasShards = !raft.internals().shards().declared().sets().isEmpty();
-        ActorRef<ApplierMessage> applier = actor(RaftNode.NAME + (hasShards ? "/main/applier" : "/applier"));
+        String server =
+                shard.map(group -> "/" + ActorLog.SHARD + group + "/server").orElse(hasShards ? "/main" : "");
+        ActorRef<ApplierMessage> applier = actor(RaftNode.NAME + server + "/applier");
         applier.tell(new Task(action));
     }
 
@@ -122,8 +142,11 @@ final class RunningNode {
     }
 
     /** Returns the main machine if it has this class, and otherwise the only named one that has. */
-    <M> M machine(Class<M> type) {
-        HostedMachines machines = HostedMachines.of(machine);
+    <M> M machine(Optional<String> shard, Class<M> type) {
+        HostedMachines machines = HostedMachines.of(shard.map(group -> shards().machineOf(group)
+                        .orElseThrow(() -> new IllegalArgumentException("the node has no replica of " + group
+                                + ": ask the node from TestCluster.leader(shard)")))
+                .orElse(machine));
         List<M> found = HostedMachine.as(machines.main().code(), type)
                 .map(List::of)
                 .orElseGet(() -> machines.all(each -> HostedMachine.as(each.code(), type)));

@@ -5,19 +5,20 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.client.Connection;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
+import io.balsa.model.ShardSet;
 import io.balsa.shard.ShardFailure;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,9 +44,9 @@ import java.util.stream.Stream;
  */
 public final class TestCluster implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final Builder options;
+    private final ClusterWaits waits;
     private final TestClock clock = new TestClock();
     private final ClusterFiles files = ClusterFiles.create();
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
@@ -55,6 +56,7 @@ public final class TestCluster implements AutoCloseable {
     /** Held while nodes or clients start or end, and while the partition changes. No thread of a node takes it. */
     private final Object changes = new Object();
 
+    private volatile Config settings;
     private volatile Connection client;
     private volatile boolean closed;
     private int partitions;
@@ -62,9 +64,12 @@ public final class TestCluster implements AutoCloseable {
     /** The first node that has ended by itself. */
     private record Failure(String message, Throwable cause) {}
 
+    private record Machines(
+            Supplier<? extends StateMachine> main, Map<String, Supplier<? extends StateMachine>> ofSets) {}
+
     /** The options of a cluster. A builder is immutable: each method returns a new one. */
     public static final class Builder {
-        private final Supplier<? extends StateMachine> machines;
+        private final Machines machines;
         private final int nodes;
         private final Config settings;
         private final Duration timeout;
@@ -72,13 +77,13 @@ public final class TestCluster implements AutoCloseable {
         private final OptionalLong date;
 
         private Builder(
-                Supplier<? extends StateMachine> machines,
+                Machines machines,
                 int nodes,
                 Config settings,
                 Duration timeout,
                 boolean allowsFailures,
                 OptionalLong date) {
-            this.machines = Objects.requireNonNull(machines, "machines");
+            this.machines = machines;
             this.nodes = nodes;
             this.settings = settings;
             this.timeout = timeout;
@@ -92,6 +97,20 @@ public final class TestCluster implements AutoCloseable {
                 throw new IllegalArgumentException("a cluster cannot have " + count + " nodes: ask for at least 1");
             }
             return new Builder(machines, count, settings, timeout, allowsFailures, date);
+        }
+
+        /** Adds a set of shards, for any number of nodes. Each start of a replica calls the supplier. */
+        public Builder shards(String set, int count, Supplier<? extends StateMachine> ofShards) {
+            Map<String, Supplier<? extends StateMachine>> sets = new HashMap<>(machines.ofSets());
+            sets.put(set, ofShards);
+            return new Builder(
+                            new Machines(machines.main(), Map.copyOf(sets)),
+                            nodes,
+                            settings,
+                            timeout,
+                            allowsFailures,
+                            date)
+                    .settings(ClusterSettings.ofSet(set, count));
         }
 
         /** Does {@link #settings} for one setting, such as {@code setting("raft.client.timeout", "2 s")}. */
@@ -160,6 +179,8 @@ public final class TestCluster implements AutoCloseable {
 
     private TestCluster(Builder options) {
         this.options = options;
+        this.waits = new ClusterWaits(this, options.timeout);
+        this.settings = options.settings;
         options.date.ifPresent(clock::set);
     }
 
@@ -183,7 +204,13 @@ public final class TestCluster implements AutoCloseable {
      * @param machines creates a new, empty state machine for each start of a node
      */
     public static Builder of(Supplier<? extends StateMachine> machines) {
-        return new Builder(machines, 3, ConfigFactory.empty(), DEFAULT_TIMEOUT, false, OptionalLong.empty());
+        return new Builder(
+                new Machines(Objects.requireNonNull(machines, "machines"), Map.of()),
+                3,
+                ConfigFactory.empty(),
+                DEFAULT_TIMEOUT,
+                false,
+                OptionalLong.empty());
     }
 
     static Builder singleNode() {
@@ -192,10 +219,13 @@ public final class TestCluster implements AutoCloseable {
 
     private void startNodes() {
         for (int number = 1; number <= options.nodes; number++) {
-            nodes.add(new TestNode(this, "node-" + number, ReservedPort.take(), options.machines));
+            nodes.add(new TestNode(this, "node-" + number, ReservedPort.take(), options.machines.main()));
         }
-        change(() -> nodes.forEach(node -> node.start(options.machines)));
-        awaitApplied(options.timeout.compareTo(DEFAULT_TIMEOUT) > 0 ? options.timeout : DEFAULT_TIMEOUT);
+        nodes.forEach(node -> options.machines.ofSets().forEach(node::host));
+        change(() -> nodes.forEach(node -> node.start(options.machines.main())));
+        ClusterWaits start = new ClusterWaits(this, Collections.max(List.of(options.timeout, DEFAULT_TIMEOUT)));
+        start.untilPlaced(options.machines.ofSets().keySet());
+        start.untilApplied();
     }
 
     /**
@@ -222,7 +252,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns the configuration that all nodes share, for code that calls {@link Connection#open(Config)} itself. */
     public Config config() {
-        return ClusterSettings.of(options.settings, files.folder(), nodes);
+        return ClusterSettings.of(settings, files.folder(), nodes);
     }
 
     /** Returns all nodes, also those that are down, from {@code node-1} on. */
@@ -232,7 +262,28 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until a majority follows one leader, and returns it. A leader that is cut off does not count. */
     public TestNode leader() {
-        return awaitValue("a majority follows one leader", options.timeout, () -> new NodeStates(nodes).leader());
+        return waits.untilLed(Optional.empty());
+    }
+
+    /** Does {@link #leader()} for a shard, such as {@code accounts-0}. */
+    public TestNode leader(String shard) {
+        return waits.untilLed(Optional.of(shard));
+    }
+
+    /** Returns the shard that has a routing key, such as {@code accounts-3}. */
+    public String shardOf(String set, String routingKey) {
+        ShardSet shards = new ShardSet(set, config().getInt(ClusterSettings.keyOf(set) + ".count"), 3);
+        return shards.group(shards.shardOf(routingKey));
+    }
+
+    /**
+     * Does {@link Builder#shards} for this running cluster: restarts the nodes in turn, and waits until the set serves.
+     */
+    public void addShards(String set, int count, Supplier<? extends StateMachine> machines) {
+        change(() -> settings = settings.withFallback(ClusterSettings.ofSet(set, count)));
+        nodes.forEach(node -> node.restart(set, machines));
+        waits.untilPlaced(Set.of(set));
+        waits.untilApplied();
     }
 
     /** Waits for a {@link #leader}, and returns the other nodes that run, on any side of a partition. */
@@ -298,23 +349,10 @@ public final class TestCluster implements AutoCloseable {
      * Waits until there is a leader, and all running nodes on its side have applied its whole log. If it reaches all
      * nodes, also waits until they use the newest format level that all allow, and each {@link
      * io.balsa.machine.Versioned} machine runs the newest version that all have. Commands that arrive during the wait
-     * need not be applied.
+     * need not be applied. It then does the same for each shard that has a majority of its nodes.
      */
     public void awaitApplied() {
-        awaitApplied(options.timeout);
-    }
-
-    private void awaitApplied(Duration limit) {
-        Map<Long, Long> lastIndexByTerm = new HashMap<>();
-        awaitValue("all running nodes have applied the log of a leader", limit, () -> {
-            NodeStates states = new NodeStates(nodes);
-            return states.leader().filter(states::isUpgraded).filter(leader -> {
-                lastIndexByTerm.putIfAbsent(
-                        states.of(leader).term(), states.of(leader).last().index());
-                return states.haveApplied(
-                        leader, lastIndexByTerm.get(states.of(leader).term()));
-            });
-        });
+        waits.untilApplied();
     }
 
     /** Returns the date on the clocks of the nodes. */
@@ -342,23 +380,7 @@ public final class TestCluster implements AutoCloseable {
      * @param what the condition in words, for the message of a failure
      */
     public void await(String what, BooleanSupplier condition) {
-        awaitValue(what, options.timeout, () -> Optional.of(what).filter(any -> condition.getAsBoolean()));
-    }
-
-    private <T> T awaitValue(String what, Duration limit, Supplier<Optional<T>> attempt) {
-        long begin = System.nanoTime();
-        while (true) {
-            check();
-            Optional<T> value = attempt.get();
-            throwIfFailed();
-            if (value.isPresent()) {
-                return value.get();
-            }
-            if (System.nanoTime() - begin > TimeUnit.NANOSECONDS.convert(limit)) {
-                throw new AssertionError("waited " + limit.toMillis() + " ms in vain until " + what + states());
-            }
-            LockSupport.parkNanos(PAUSE.toNanos());
-        }
+        waits.until(what, Optional.empty(), () -> Optional.of(what).filter(any -> condition.getAsBoolean()));
     }
 
     /**

@@ -7,6 +7,8 @@ import io.balsa.machine.StateMachine;
 import io.balsa.machine.apply.Applier;
 import io.balsa.sim.replay.StackText;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ public final class TestNode {
     private final String id;
     private final ReservedPort port;
     private Supplier<? extends StateMachine> machines;
+    private final Map<String, Supplier<? extends StateMachine>> ofSets = new HashMap<>();
 
     /** Of the last start; null before the first one. */
     private volatile RunningNode process;
@@ -113,6 +116,33 @@ public final class TestNode {
         });
     }
 
+    /**
+     * Does {@link #restart(Supplier)} with other code for the shards of a set.
+     *
+     * @throws IllegalArgumentException when the cluster has no such set
+     */
+    public void restart(String set, Supplier<? extends StateMachine> machines) {
+        Objects.requireNonNull(machines, "machines");
+        cluster.change(() -> {
+            if (!cluster.config().hasPath(ClusterSettings.keyOf(set))) {
+                throw new IllegalArgumentException("the cluster has no set " + set + ": call addShards first");
+            }
+            Map<String, Supplier<? extends StateMachine>> before = Map.copyOf(ofSets);
+            try {
+                host(set, machines);
+                restart();
+            } catch (RuntimeException refused) {
+                ofSets.clear();
+                ofSets.putAll(before);
+                throw refused;
+            }
+        });
+    }
+
+    void host(String set, Supplier<? extends StateMachine> code) {
+        ofSets.put(set, code);
+    }
+
     /** Sets this node's clock ahead of the {@linkplain TestCluster#date cluster's}, or behind it if negative. */
     public void setClockError(Duration ahead) {
         clockError = ahead.toMillis();
@@ -134,14 +164,27 @@ public final class TestNode {
      * @throws IllegalStateException when the node is down
      */
     public <M, R> R inspect(Class<M> type, Function<? super M, R> reader) {
+        return inspect(Optional.empty(), type, reader);
+    }
+
+    /**
+     * Does {@link #inspect(Class, Function)} for this node's replica of a shard.
+     *
+     * @param shard such as {@code accounts-0}; {@link TestCluster#shardOf} finds that of a key
+     */
+    public <M, R> R inspect(String shard, Class<M> type, Function<? super M, R> reader) {
+        return inspect(Optional.of(shard), type, reader);
+    }
+
+    private <M, R> R inspect(Optional<String> shard, Class<M> type, Function<? super M, R> reader) {
         cluster.check();
         RunningNode running = process;
         if (!running.isRunning()) {
             throw new IllegalStateException(id + " is down: restart it before you inspect its machine");
         }
-        M machine = running.machine(type);
+        M machine = running.machine(shard, type);
         CompletableFuture<Supplier<R>> outcome = new CompletableFuture<>();
-        running.betweenCommands(() -> outcome.complete(outcomeOf(() -> reader.apply(machine))));
+        running.betweenCommands(shard, () -> outcome.complete(outcomeOf(() -> reader.apply(machine))));
         cluster.await("the machine of " + id + " is inspected", outcome::isDone);
         return outcome.join().get();
     }
@@ -179,7 +222,8 @@ public final class TestNode {
                     + " returned the same object twice: pass a constructor, such as Bank::new");
         }
         Config config = cluster.config().withValue("raft.node-id", ConfigValueFactory.fromAnyRef(id));
-        process = new RunningNode(config, machine, () -> cluster.date().toEpochMilli() + clockError);
+        process = new RunningNode(
+                config, machine, Map.copyOf(ofSets), () -> cluster.date().toEpochMilli() + clockError);
         machines = code;
         Future<?> unused =
                 process.failure().acceptEither(process.failureOfShard(), cause -> cluster.failed(this, cause));

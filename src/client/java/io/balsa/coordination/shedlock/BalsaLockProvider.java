@@ -85,14 +85,14 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
      *
      * @return the mark, if the lock needs one
      */
-    private static Optional<Mark> oncePerTick(LockConfiguration wanted, Transaction grant) {
+    private Optional<Mark> oncePerTick(LockConfiguration wanted, Transaction grant) {
         Duration least = wanted.getLockAtLeastFor();
         if (least.compareTo(REMEMBERED) >= 0 || least.toMillis() < 2) {
             return Optional.empty();
         }
         long width = least.toMillis() / 2;
         long slot = wanted.getLockAtLeastUntil().minus(least).toEpochMilli() / width;
-        String prefix = REQUESTS + wanted.getName() + "/" + width + "/";
+        String prefix = REQUESTS + shared.tagOf(MAP + wanted.getName()) + wanted.getName() + "/" + width + "/";
         grant.ifAbsent(prefix + (slot - 1)).ifAbsent(prefix + slot).ifAbsent(prefix + (slot + 1));
         grant.put(prefix + slot, "", REMEMBERED);
         return Optional.of(new Mark(prefix + slot, Instant.ofEpochMilli((slot + 2) * width)));

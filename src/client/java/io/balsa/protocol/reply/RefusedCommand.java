@@ -44,7 +44,7 @@ public record RefusedCommand(Cause cause, long used, long limit) {
                 case QUOTA ->
                     "delete keys or data of your own state machine, release locks, start or remove a reader of events"
                             + " that is behind, raise raft.store.quota for state on disk, or"
-                            + " give every node more heap or a larger raft.quota";
+                            + " give every node more heap or a larger raft.quota, which all its groups share";
                 case SKIPPED -> "do not send it again before the state machine is fixed";
                 case SESSIONS_FULL ->
                     "in this group, session list shows who holds what, and session close ends a session;"

@@ -37,13 +37,13 @@ public record Explanation(boolean ofCommand, byte[] request) {
         return after(REPLY, reply).map(reason -> new String(reason, UTF_8));
     }
 
-    private static byte[] join(byte[] mark, byte[] rest) {
+    static byte[] join(byte[] mark, byte[] rest) {
         byte[] joined = Arrays.copyOf(mark, mark.length + rest.length);
         System.arraycopy(rest, 0, joined, mark.length, rest.length);
         return joined;
     }
 
-    private static Optional<byte[]> after(byte[] mark, byte[] bytes) {
+    static Optional<byte[]> after(byte[] mark, byte[] bytes) {
         return bytes.length >= mark.length && Arrays.equals(bytes, 0, mark.length, mark, 0, mark.length)
                 ? Optional.of(Arrays.copyOfRange(bytes, mark.length, bytes.length))
                 : Optional.empty();

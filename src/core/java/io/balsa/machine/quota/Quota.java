@@ -7,6 +7,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Stored;
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
@@ -46,6 +47,9 @@ public final class Quota {
     /** The limit on the heap in bytes; 0 for none. */
     private long limit;
 
+    /** The same without an allotment, so that no session ends because another group grows. */
+    private long fixedLimit;
+
     public Quota(HostedMachines machines) {
         this.machines = machines;
         limitDisk(DiskQuota.NONE);
@@ -58,10 +62,13 @@ public final class Quota {
 
     /** Uses the limits of a configuration, from the entry that holds it on. */
     public void use(Configuration configuration) {
+        Decisions decisions = configuration.decisions();
         boolean hasQuota = configuration.formatLevel() >= FormatLevel.FOURTH;
-        limit = hasQuota ? configuration.decisions().quotaBytes() : 0;
+        fixedLimit = hasQuota ? decisions.quotaBytes() : 0;
+        limit = hasQuota ? decisions.limits().heapBytes() : 0;
         machines.all().forEach(machine -> machine.aware().limitCache(share()));
-        limitDisk(configuration.decisions().diskQuota());
+        limitDisk(new DiskQuota(
+                decisions.limits().diskBytes(), decisions.diskQuota().keyValues()));
     }
 
     private boolean isHeapFull() {
@@ -158,7 +165,7 @@ public final class Quota {
 
     /** Returns the limit for all kept replies, and for the cache of a machine, in bytes. */
     public long share() {
-        return limit == 0 ? Long.MAX_VALUE : Math.max(SMALLEST_SHARE, limit / SHARES);
+        return fixedLimit == 0 ? Long.MAX_VALUE : Math.max(SMALLEST_SHARE, fixedLimit / SHARES);
     }
 
     /** Returns how many sessions fit into their share. */

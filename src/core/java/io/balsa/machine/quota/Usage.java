@@ -1,6 +1,7 @@
 package io.balsa.machine.quota;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Allotment.Resource;
 import io.balsa.protocol.reply.Alarm;
 import java.util.List;
 
@@ -22,5 +23,9 @@ public record Usage(long usedBytes, long quotaBytes, int sessions, List<Alarm> a
         ENOUGH,
         NO_HOLDER,
         NO_SESSION
+    }
+
+    public long used(Resource resource) {
+        return resource == Resource.HEAP ? usedBytes : onDisk.usedBytes();
     }
 }

@@ -25,11 +25,15 @@ public final class Proposals {
         this.backlog = new Backlog(urgency);
     }
 
-    /** Appends the entries of a request, whose client then waits for them. Returns false if the leader is too busy. */
-    public boolean append(ClientRequest request, List<Payload> payloads) {
+    /**
+     * Appends the entries of a request, whose client then waits for them. Returns false if the leader is too busy.
+     *
+     * @param onlyIfUrgent whether the leader counts as busy whatever its backlog is
+     */
+    public boolean append(ClientRequest request, List<Payload> payloads, boolean onlyIfUrgent) {
         long now = node.clock().now();
         backlog.advance(node.commitIndex(), node.commitQueue().applied(), now);
-        Backlog.Verdict verdict = backlog.judge(request, isFull(), now);
+        Backlog.Verdict verdict = backlog.judge(request, onlyIfUrgent || isFull(), now);
         if (verdict == Backlog.Verdict.BUSY) {
             return false;
         }
@@ -43,8 +47,11 @@ public final class Proposals {
 
     /** Whether the commands without an answer have reached {@code raft.max-pending}. */
     public boolean isFull() {
-        return pending.bytes() + node.commitQueue().waitingBytes()
-                >= node.settings().limits().maxPendingBytes();
+        return unappliedBytes() >= node.settings().limits().maxPendingBytes();
+    }
+
+    public long unappliedBytes() {
+        return pending.bytes() + node.commitQueue().waitingBytes();
     }
 
     /** The bytes of the commands that are not committed yet. */

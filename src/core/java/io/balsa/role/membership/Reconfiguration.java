@@ -150,11 +150,12 @@ public final class Reconfiguration {
 
     /** Whether a configuration may be appended for another reason than an operator's change of members. */
     public boolean isIdle() {
-        return isSettled()
-                && pending.isEmpty()
-                && !node.log().configuration().isJoint()
-                && !node.isStorageFull()
-                && !isLeaving();
+        return pending.isEmpty() && isBetweenSteps();
+    }
+
+    /** Whether a configuration with the same members may be appended. A pending change goes on from that one. */
+    public boolean isBetweenSteps() {
+        return isSettled() && !node.log().configuration().isJoint() && !node.isStorageFull() && !isLeaving();
     }
 
     /** Whether a configuration in which the leader is no voter has been committed. */

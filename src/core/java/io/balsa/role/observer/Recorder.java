@@ -111,8 +111,11 @@ public final class Recorder {
     /** Publishes the configuration if it has changed. Called after every append. */
     public void configurationChanged(Configuration configuration) {
         if (!configuration.equals(publishedConfiguration)) {
+            boolean isNews = !configuration.equalsButForAllotment(publishedConfiguration);
             publishedConfiguration = configuration;
-            publish(new RaftEvent.MembershipChanged(id(), term(), configuration));
+            if (isNews) {
+                publish(new RaftEvent.MembershipChanged(id(), term(), configuration));
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -88,6 +89,11 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     @Override
+    public boolean awaitsRoom(List<Payload> request, long unappliedBytes) {
+        return own.quotas.awaitsRoom(request, unappliedBytes);
+    }
+
+    @Override
     public void onAbandoned(Local.Abandoned found) {
         waiters.onFound(found);
     }
@@ -106,7 +112,9 @@ final class LeaderUpkeep implements Replica.Upkeep {
 
     private void keepQuota() {
         Configuration next = own.quotas.agreed(node.configuration());
-        if (!next.equals(node.configuration()) && leader.mayReconfigure() && propose(new Payload.Reconfigure(next))) {
+        boolean mayChange =
+                next.decisions().allotment().isPresent() ? leader.mayChangeAllotment() : leader.mayReconfigure();
+        if (!next.equals(node.configuration()) && mayChange && propose(new Payload.Reconfigure(next))) {
             own.quotas.logChange(next.decisions());
         }
     }
@@ -210,6 +218,8 @@ final class LeaderUpkeep implements Replica.Upkeep {
             return own.placement.list(request);
         } else if (request instanceof AdminRequest.MoveShards move) {
             return leader.mayReconfigure() ? own.placement.move(move, this::decide) : Answers.notReady(request);
+        } else if (request instanceof AdminRequest.RemoveShards removal) {
+            return leader.mayReconfigure() ? own.placement.remove(removal, this::decide) : Answers.notReady(request);
         }
         return Answers.refused(
                 request,

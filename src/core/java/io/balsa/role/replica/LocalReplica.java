@@ -95,7 +95,7 @@ public final class LocalReplica implements Replica {
         this.poison = new Poison(node, others);
         this.store = new StoreHealth(node);
         this.placement = code.placement().create(node, others, applied);
-        this.quotas = new Quotas(node, others, applied, code.machine(), placement::share);
+        this.quotas = new Quotas(node, others, applied, code.machine(), placement);
         this.levels = new FormatLevels(node, others);
         this.versions = new MachineVersions(node, others, levels, code, files);
         this.machines = new PeerMachines(node, others, code.described());
@@ -220,12 +220,13 @@ public final class LocalReplica implements Replica {
                 digestCheck.hasDivergedAsLearner() ? Optional.of(true) : Optional.empty(),
                 Optional.of(node.committedConfiguration().decisions().skipCauses())
                         .filter(causes -> !causes.isEmpty()),
-                clocks.own());
+                clocks.own(),
+                quotas.offer());
     }
 
     @Override
     public AdminReply.Replica status() {
-        Usage usage = applied.usage();
+        Usage usage = quotas.usage();
         return new AdminReply.Replica(
                 node.committedConfiguration().decisions().generation(),
                 usage.usedBytes(),
@@ -355,6 +356,7 @@ public final class LocalReplica implements Replica {
                         .map(report -> report.after(age))
                         .toList());
         clocks.compare(effects.reports());
+        quotas.tick();
         List<Alarm> alarms = alarms();
         alarmLog.update(alarms);
         placement.tick(alarms);

@@ -2,6 +2,7 @@ package io.balsa.role.replica;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.context.AppliedIndex;
+import io.balsa.model.Allotment;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
@@ -28,8 +29,18 @@ public interface Placement {
         Placement create(Node node, PeerReplicas others, AppliedIndex applied);
     }
 
-    /** Returns this group's part of the node's quotas. */
+    /** Returns this group's fixed part of the node's quotas; see {@link Allotment}. */
     double share();
+
+    /** Returns a quota of this node, if it has or declares shards. */
+    default Optional<QuotaPool> pool(Allotment.Resource resource) {
+        return Optional.empty();
+    }
+
+    /** Returns the warning that all groups together fill most of a quota. Only the main group raises it. */
+    default Optional<Alarm> quotaWarning() {
+        return Optional.empty();
+    }
 
     /** Returns how much this server is preferred as a leader while its state is sound. */
     int priority();
@@ -92,4 +103,15 @@ public interface Placement {
      * @param append writes the plan into the log, and returns false if the leader takes no entry now
      */
     AdminReply move(AdminRequest.MoveShards request, Predicate<Sharding> append);
+
+    /** Removes a set for an operator, in the same way. */
+    default AdminReply remove(AdminRequest.RemoveShards request, Predicate<Sharding> append) {
+        return Answers.refused(request, "this leader keeps no sets of shards; ask the main group");
+    }
+
+    /** Whether a leader has not yet applied all entries of earlier terms. Ask this before reading its usage. */
+    static boolean isReplaying(Node leader, AppliedIndex applied) {
+        long index = applied.get();
+        return index < leader.log().base().index() || leader.log().idAt(index).term() < leader.currentTerm();
+    }
 }

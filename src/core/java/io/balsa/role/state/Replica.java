@@ -61,7 +61,8 @@ public interface Replica {
                 || request instanceof AdminRequest.Skip
                 || request instanceof AdminRequest.Refill
                 || request instanceof AdminRequest.ListShards
-                || request instanceof AdminRequest.MoveShards;
+                || request instanceof AdminRequest.MoveShards
+                || request instanceof AdminRequest.RemoveShards;
     }
 
     /** Answers an operator while this server does not lead. */
@@ -127,6 +128,9 @@ public interface Replica {
 
         /** Appends what must be in the log before the next command. Returns false if commands must wait for that. */
         boolean prepareForCommands();
+
+        /** Whether a request should wait a moment, because the quota of this group is about to rise. */
+        boolean awaitsRoom(List<Payload> request, long unappliedBytes);
 
         /** Ends the waits of the stashed commands whose clients have gone. */
         void onAbandoned(Local.Abandoned found);
@@ -194,6 +198,9 @@ public interface Replica {
 
         /** Whether the configuration is committed, no change of members is under way, and there is room for another. */
         boolean mayReconfigure();
+
+        /** The same, but also while a change of members waits for a server to catch up, which may take minutes. */
+        boolean mayChangeAllotment();
 
         /** Appends a configuration with the same members, however busy the leader is. */
         void appendConfiguration(Configuration next);

@@ -2,6 +2,7 @@ package io.balsa.cli.bulk;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.PerShard;
 import io.balsa.kv.KvCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,17 +18,27 @@ final class Batches {
     /** Small enough that the commands of other clients do not wait long behind a batch. */
     private static final int MOST_BYTES = 64 * 1024;
 
+    /** The batches that are being filled for all shards have at most so many bytes together. */
+    private static final int MOST_UNSENT = 1024 * 1024;
+
     private static final int MOST_IN_FLIGHT = 4;
+    private static final int MOST_IN_FLIGHT_OF_SET = 16;
 
     /** A transaction has its version, its kind and the sizes of its two lists besides the parts. */
     private static final int HEAD_BYTES = 2 + 2 * Integer.BYTES;
 
-    private final RemoteKeys keys;
+    private final PerShard<RemoteKeys> shards;
+    private final PerShard<Unsent> unsent;
     private final Progress progress;
     private final Queue<InFlight> inFlight = new ArrayDeque<>();
-    private final List<Part> parts = new ArrayList<>();
+
     private int mostBytes;
-    private int bytes = HEAD_BYTES;
+
+    /** The next batch of one shard. */
+    private static final class Unsent {
+        private final List<Part> parts = new ArrayList<>();
+        private int bytes = HEAD_BYTES;
+    }
 
     private record Part(KvCommand write, boolean onlyIfAbsent) {
         int bytes() {
@@ -39,9 +50,10 @@ final class Batches {
 
     /** @param progress counts the writes that the cluster has confirmed */
     Batches(RemoteKeys keys, Progress progress) {
-        this.keys = keys;
+        this.shards = keys.shards();
+        this.unsent = shards.map(any -> new Unsent());
         this.progress = progress;
-        this.mostBytes = Math.min(MOST_BYTES, keys.maxCommandBytes());
+        this.mostBytes = Math.min(Math.min(MOST_BYTES, MOST_UNSENT / shards.count()), keys.maxCommandBytes());
     }
 
     /** Returns how many bytes this write needs at most when it is sent alone, by {@link #command}. */
@@ -53,35 +65,41 @@ final class Batches {
     void add(KvCommand write, boolean onlyIfAbsent) {
         Part part = new Part(write, onlyIfAbsent);
         int partBytes = part.bytes();
-        if (parts.size() == KvCommand.Transaction.MAX_PARTS || bytes + partBytes > mostBytes) {
-            send();
+        Unsent next = unsent.ofName(write.key());
+        if (next.parts.size() == KvCommand.Transaction.MAX_PARTS || next.bytes + partBytes > mostBytes) {
+            send(next);
         }
-        bytes += partBytes;
-        parts.add(part);
+        next.bytes += partBytes;
+        next.parts.add(part);
+        if (next.bytes > mostBytes) {
+            send(next);
+        }
     }
 
     /** Sends the rest, and waits until the cluster has confirmed all writes. */
     void finish() {
-        send();
+        unsent.all().forEach(this::send);
         while (!inFlight.isEmpty()) {
             confirm(inFlight.remove());
         }
     }
 
-    private void send() {
-        if (parts.isEmpty()) {
+    private void send(Unsent next) {
+        if (next.parts.isEmpty()) {
             return;
         }
-        if (inFlight.size() == MOST_IN_FLIGHT) {
+        // The client of a shard may have room for only two large commands.
+        int most = shards.count() == 1 ? MOST_IN_FLIGHT : next.bytes <= MOST_BYTES ? MOST_IN_FLIGHT_OF_SET : 1;
+        while (inFlight.size() >= most) {
             confirm(inFlight.remove());
         }
-        inFlight.add(submit(List.copyOf(parts)));
-        parts.clear();
-        bytes = HEAD_BYTES;
+        inFlight.add(submit(List.copyOf(next.parts)));
+        next.parts.clear();
+        next.bytes = HEAD_BYTES;
     }
 
     private InFlight submit(List<Part> batch) {
-        return new InFlight(keys.submit(command(batch), batch.size()), batch);
+        return new InFlight(shards.ofName(batch.get(0).write().key()).submit(command(batch), batch.size()), batch);
     }
 
     /** A transaction has the key of a condition twice, so the largest pairs fit only into a compare-and-set. */

@@ -8,6 +8,7 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.DraftFile;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.ShardSet;
 import io.balsa.show.ChangeLine;
 import io.balsa.show.Json;
 import io.balsa.show.Output;
@@ -111,7 +112,13 @@ public final class Export {
     }
 
     private void write(Consumer<byte[]> out) {
-        Pages.forEach(keys, prefix, KvQuery.ScanWithExpiry.WHOLE, page -> out.accept(text(page)));
+        new MergedPages(
+                        keys.shards()
+                                .map(shard -> scan -> shard.beginList(
+                                        new KvQuery.ScanWithExpiry(scan, KvQuery.ScanWithExpiry.WHOLE))),
+                        prefix,
+                        output)
+                .forEachRemaining(page -> out.accept(text(page)));
         out.accept("\n]}\n".getBytes(UTF_8));
     }
 
@@ -151,7 +158,10 @@ public final class Export {
     private void report() {
         String leftOut = ofSessions == 0 ? "" : "; left out " + Progress.keys(ofSessions) + " that a session holds";
         output.remark("exported " + Progress.keys(progress.done())
-                + keys.shard().map(shard -> " of " + shard).orElse("") + leftOut);
+                + keys.shard()
+                        .or(() -> keys.shards().set().map(ShardSet::name))
+                        .map(name -> " of " + name)
+                        .orElse("") + leftOut);
         if (progress.done() + ofSessions == 0 && prefix.length > 0) {
             output.remark("no key begins with " + Progress.quoted(prefix)
                     + "; the argument is a prefix without wildcards, and --file names a file");

@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.cli.bulk.PresentPairs.Found;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.PerShard;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvReply.Listed;
 import io.balsa.show.Answer;
@@ -75,7 +76,8 @@ public final class Import {
             JsonInput input = new JsonInput(name, in);
             Selection selection = new Selection(input, options, keys.maxCommandBytes(), pairs, console.output());
             long selected = selection.read();
-            selection.requireOrigin(keys.shard());
+            selection.requireOrigin(
+                    keys.shard().or(() -> keys.shards().set().map(set -> "the same keys in " + set.name())));
             compare(pairs, selected);
             if (!options.dryRun()) {
                 requireNoConflict();
@@ -92,9 +94,9 @@ public final class Import {
 
     private void compare(SortedFile pairs, long selected) {
         Progress progress = Progress.of(console.output(), "comparing", selected);
-        PresentPairs present = new PresentPairs(keys);
+        PerShard<PresentPairs> present = PresentPairs.of(keys.shards());
         pairs.forEach(pair -> {
-            Found found = count(pair, present.compare(pair));
+            Found found = count(pair, present.ofName(pair.key()).compare(pair));
             if (found == Found.ANOTHER && options.dryRun()) {
                 console.print(differs(pair.key()));
             }
@@ -148,9 +150,9 @@ public final class Import {
         different = 0;
         withOwnTime = 0;
         Batches batches = new Batches(keys, Progress.of(console.output(), "writing", toWrite));
-        PresentPairs present = new PresentPairs(keys);
+        PerShard<PresentPairs> present = PresentPairs.of(keys.shards());
         pairs.forEach(pair -> {
-            Found found = count(pair, present.compare(pair));
+            Found found = count(pair, present.ofName(pair.key()).compare(pair));
             if (found == Found.NOTHING || (found == Found.ANOTHER && overwrites)) {
                 batches.add(command(pair), !overwrites);
             }

@@ -1,11 +1,15 @@
 package io.balsa.cli.bulk;
 
 import io.balsa.InternalApi;
+import io.balsa.client.PerShard;
 import io.balsa.kv.KvCommand;
+import io.balsa.kv.KvQuery;
+import io.balsa.kv.KvReply;
 import io.balsa.show.Answer;
 import io.balsa.show.Output;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Removes the keys that begin with a prefix, at most a thousand with one entry of the log. A key that is written
@@ -16,18 +20,29 @@ public record PrefixDeletion(RemoteKeys keys, Output output, byte[] prefix) {
     /** Removes the keys, and says how many there were. */
     public Answer run() {
         Progress progress = Progress.of(output, "deleting", 0);
-        Batches batches = new Batches(keys, progress);
-        Pages.forEach(keys, prefix, 0, page -> page.pairs()
-                .forEach(pair -> batches.add(new KvCommand.Delete(pair.key()), false)));
-        batches.finish();
+        // Each key is deleted where it was found, even if that is not its own shard.
+        for (RemoteKeys shard : keys.shards().ofPrefix(prefix).all()) {
+            Batches batches = new Batches(shard, progress);
+            forEach(shard, page -> page.pairs().forEach(pair -> batches.add(new KvCommand.Delete(pair.key()), false)));
+            batches.finish();
+        }
         return answer(progress.done(), false);
     }
 
     /** Says how many keys {@link #run} would remove. */
     public Answer count() {
         Progress progress = Progress.of(output, "counting", 0);
-        Pages.forEach(keys, prefix, 0, page -> progress.add(page.pairs().size()));
+        keys.shards()
+                .ofPrefix(prefix)
+                .all()
+                .forEach(shard ->
+                        forEach(shard, page -> progress.add(page.pairs().size())));
         return answer(progress.done(), true);
+    }
+
+    private void forEach(RemoteKeys shard, Consumer<KvReply.Listing> action) {
+        new MergedPages(PerShard.single(scan -> shard.beginList(new KvQuery.ScanWithExpiry(scan, 0))), prefix, output)
+                .forEachRemaining(action);
     }
 
     private Answer answer(long count, boolean dryRun) {

@@ -1,5 +1,6 @@
 package io.balsa.cli.bulk;
 
+import io.balsa.client.PerShard;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.KvReply.Listed;
@@ -15,6 +16,7 @@ final class PresentPairs {
     private static final int PADDING = 16;
 
     private final RemoteKeys keys;
+    private final int pageSize;
 
     /** At first an empty page that ends before all keys. */
     private KvReply.Listing page = new KvReply.Listing(List.of(), Optional.of(new byte[0]), true);
@@ -29,8 +31,14 @@ final class PresentPairs {
         ANOTHER
     }
 
-    PresentPairs(RemoteKeys keys) {
+    private PresentPairs(RemoteKeys keys, int pageSize) {
         this.keys = keys;
+        this.pageSize = pageSize;
+    }
+
+    /** Many shards read smaller pages, because each keeps one. */
+    static PerShard<PresentPairs> of(PerShard<RemoteKeys> shards) {
+        return shards.map(shard -> new PresentPairs(shard, KvQuery.Scan.MAX_PAIRS / Math.max(1, shards.count() / 10)));
     }
 
     Found compare(Listed pair) {
@@ -48,7 +56,7 @@ final class PresentPairs {
     private Optional<Listed> find(byte[] key) {
         while (page.next().isPresent() && Arrays.compareUnsigned(page.next().get(), key) < 0) {
             byte[] after = later(page.next().get(), shortlyBefore(key));
-            KvQuery.Scan scan = KvQuery.Scan.of(new byte[0]).after(after);
+            KvQuery.Scan scan = new KvQuery.Scan(new byte[0], Optional.of(after), pageSize);
             page = keys.list(new KvQuery.ScanWithExpiry(scan, KvQuery.ScanWithExpiry.WHOLE));
             position = 0;
         }

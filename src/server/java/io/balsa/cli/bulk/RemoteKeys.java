@@ -1,10 +1,13 @@
 package io.balsa.cli.bulk;
 
 import io.balsa.InternalApi;
+import io.balsa.client.PerShard;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** The key-value store of a cluster. When a request fails, a method throws what the command line reports. */
 @InternalApi
@@ -32,6 +35,16 @@ public interface RemoteKeys {
     /** Returns {@code raft.max-command-size}, as this client has it. */
     int maxCommandBytes();
 
-    /** Returns the shard that has these keys; empty for the main group. */
+    /** Returns the shard that has these keys; empty for the main group and for a set. */
     Optional<String> shard();
+
+    /** Returns the stores of a set, or only this one. Only they read and write. */
+    default PerShard<RemoteKeys> shards() {
+        return PerShard.single(this);
+    }
+
+    /** Begins {@link #list}, so that several shards can be read at once. */
+    default CompletionStage<KvReply.Listing> beginList(KvQuery.ScanWithExpiry query) {
+        return CompletableFuture.completedFuture(list(query));
+    }
 }

@@ -7,6 +7,7 @@ import io.balsa.client.Administration;
 import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.PerShard;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
 import io.balsa.model.ShardSet;
@@ -83,6 +84,11 @@ public interface Cluster extends AutoCloseable {
 
     /** Returns the sets of shards that the first member to answer knows. */
     List<ShardSet> shardSets();
+
+    /** Returns the shards of a set. They use the connection of this cluster, and need not be closed. */
+    default PerShard<Cluster> shards(ShardSet set) {
+        throw new IllegalArgumentException("this cluster has no " + set);
+    }
 
     /** Returns false if the state machine of a set is known not to be the key-value store. */
     boolean mayHaveKeys(ShardSet set);

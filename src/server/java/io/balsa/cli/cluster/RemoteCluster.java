@@ -11,6 +11,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.Delivered;
 import io.balsa.client.GroupAnswers;
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.PerShard;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Survey;
 import io.balsa.client.delivery.Freshness;
@@ -34,6 +35,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.URL;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,7 @@ public final class RemoteCluster implements Cluster {
     private static final int MOST_ADDRESSES_TRIED = 5;
 
     private final ClusterAddresses clusterAddresses;
+    private final Map<ShardSet, PerShard<Cluster>> sets = new HashMap<>();
     private volatile boolean hasKeyValues;
     private CompletableFuture<Connection> opening;
     private volatile Optional<String> httpSilence = Optional.empty();
@@ -168,6 +171,17 @@ public final class RemoteCluster implements Cluster {
         return new GroupAnswers(Blocking.await(
                         connection().runtime().survey(new Survey.Timeouts(Duration.ZERO, Duration.ZERO))))
                 .shardSets();
+    }
+
+    @Override
+    public PerShard<Cluster> shards(ShardSet set) {
+        return sets.computeIfAbsent(set, first -> Blocking.await(
+                        connection().runtime().connectionsOf(set.name()))
+                .map((number, connection) -> {
+                    RemoteCluster shard = new RemoteCluster(clusterAddresses.withNames(null, set.group(number)));
+                    shard.opening = CompletableFuture.completedFuture(connection);
+                    return shard;
+                }));
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class Failure extends RuntimeException {
                 new Failure(
                         ClientExitCode.UNSAFE,
                         message,
-                        "name the right cluster with --cluster and --group, or other --endpoints");
+                        "name the right cluster with --cluster and --group, or other --endpoints; --set names a set");
             case QUOTA, SESSIONS_FULL ->
                 new Failure(ClientExitCode.FULL, message, "send it again afterwards; with --session, use a new --seq");
             case DENIED ->
@@ -155,9 +155,9 @@ public final class Failure extends RuntimeException {
     private static Failure of(MachineRefusal refusal) {
         String message = refusal.getMessage();
         Advice naming = Advice.run("status lists the typed machines; --machine NAME names another than the main one,"
-                + " and --group a shard");
+                + " and --set that of a set of shards");
         return switch (refusal.kind()) {
-            case MALFORMED -> usage(message, "correct it; in a shell, put JSON between single quotation marks");
+            case MALFORMED -> usage(message, "correct it; in a shell, put such a text between single quotation marks");
             case NO_MACHINE, NOT_TYPED -> usage(message, naming);
             case UNREADABLE ->
                 new Failure(ClientExitCode.REFUSED, message, "correct it; with --session, use a new --seq");

@@ -100,7 +100,9 @@ record BackupFile(Path path, Type type) {
                 || Files.isDirectory(path)
                 || ((int) Files.getAttribute(path, "unix:mode") & TYPE_BITS) != PIPE_BITS) {
             throw Failure.usage(
-                    path + " is a folder or a device", "name a file or a pipe, or give - for the standard stream");
+                    path + " is a folder or a device",
+                    "name a file or a pipe, or give - for the standard stream; with shards, name a path"
+                            + " that does not exist yet");
         }
         return Type.PIPE;
     }

@@ -10,6 +10,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Scope;
+import io.balsa.model.ShardSet;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Covers;
@@ -219,7 +220,9 @@ public final class BackupTools {
         }
 
         private StorageOptions options(String group) {
-            return new StorageOptions(clusterId, group, self(), true, SEGMENT_BYTES, 0, new SecureRandom()::nextLong);
+            // All shards of a node start at once, and each reads a whole segment into the heap.
+            int segment = ShardSet.mayBeShard(group) ? 1 << 20 : SEGMENT_BYTES;
+            return new StorageOptions(clusterId, group, self(), true, segment, 0, new SecureRandom()::nextLong);
         }
 
         private void restore(StoredBackup backup, Backup.Summary summary, Console console) {
@@ -296,7 +299,7 @@ public final class BackupTools {
         if (!BackupFolder.shardingIn(summary).layouts().isEmpty()) {
             console.output()
                     .remark("warning: this is only the group " + summary.head().group()
-                            + ", without its shards; see shards.md");
+                            + ", without its shards; see shards-recovery.md");
         }
     }
 

@@ -57,6 +57,6 @@ final class RestoredLayout {
                     layout.shards().get(shard).wanted().followedBy(nodes.get(shard))));
             layouts.add(new ShardLayout(next.set(), next.shards(), Collections.emptySortedMap()));
         }
-        return Sharding.ofMain(layouts, List.of());
+        return old.with(layouts, List.of());
     }
 }

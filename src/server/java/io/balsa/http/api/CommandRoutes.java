@@ -12,9 +12,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvCommand.Kind;
 import io.balsa.kv.KvReply;
 import io.balsa.model.Scope;
-import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,31 +22,21 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Routes that submit commands to the state machine, and that open and close sessions. A command in a session is applied
- * once, however often it is sent.
+ * The route that submits commands for keys and values, and commands that are bytes.
  *
  * @param keyValues whether the state machine is the built-in one, which alone takes commands in JSON
  */
 @InternalApi
 public record CommandRoutes(Gateway gateway, boolean keyValues) {
-    private static final String COMMANDS = "/api/v1/commands";
-    private static final String SESSIONS = "/api/v1/sessions";
-    private static final String EXPECTED = "expected";
-    private static final String RAW = "application/octet-stream";
+    static final String COMMANDS = "/api/v1/commands";
 
-    /** The shortest time to live of a session: a shorter one could end between two renewals. */
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final String EXPECTED = "expected";
+    static final String RAW = "application/octet-stream";
 
     public List<Route> routes() {
-        return List.of(
-                Route.post(Scope.GROUP, COMMANDS, this::submit)
-                        .withHeaders(IdempotencyKey.HEADER)
-                        .withBody(),
-                Route.post(Scope.GROUP, SESSIONS, this::openSession).withParameters("ttl"),
-                Route.put(Scope.GROUP, SESSIONS + "/{session}", this::renewSession)
-                        .withHeaders(IdempotencyKey.HEADER),
-                Route.delete(Scope.GROUP, SESSIONS + "/{session}", this::closeSession)
-                        .withHeaders(IdempotencyKey.HEADER));
+        return List.of(Route.post(Scope.GROUP, COMMANDS, this::submit)
+                .withHeaders(IdempotencyKey.HEADER)
+                .withBody());
     }
 
     private CompletionStage<HttpResponse> submit(RoutedRequest routed) {
@@ -61,11 +49,14 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
         if (!keyValues) {
             throw Route.otherMachine();
         }
+        return command(routed, idempotencyKey.isPresent())
+                .thenCompose(command ->
+                        gateway.submit(idempotencyKey, command).thenApply(applied -> done(command, applied)));
+    }
+
+    static CompletionStage<KvCommand> command(RoutedRequest routed, boolean inSession) {
         return JsonBody.of(routed, "op", "key", "value", EXPECTED, "by", "text", "ttl", "if", "then")
-                .thenCompose(body -> {
-                    KvCommand command = command(body, idempotencyKey.isPresent());
-                    return gateway.submit(idempotencyKey, command).thenApply(applied -> done(command, applied));
-                });
+                .thenApply(body -> command(body, inSession));
     }
 
     /**
@@ -175,44 +166,6 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
             throw KvReplies.keyReused(applied);
         }
         return KvReplies.decoded(reply::number);
-    }
-
-    private CompletionStage<HttpResponse> openSession(RoutedRequest routed) {
-        Optional<Duration> ttl = routed.query("ttl").map(text -> RoutedRequest.duration("ttl", text));
-        if (ttl.isEmpty()) {
-            return gateway.openSession()
-                    .thenApply(session -> Responses.json(Responses.CREATED, Map.of("session", session)));
-        }
-        if (ttl.get().compareTo(SHORTEST) < 0) {
-            throw HttpProblem.badRequest("ttl must be at least " + SHORTEST.toSeconds() + "s");
-        }
-        return gateway.openSession(ttl.get()).thenApply(opened -> Responses.json(Responses.CREATED, fields(opened)));
-    }
-
-    private Map<String, Object> fields(SessionOpened opened) {
-        Duration ttl = Duration.ofMillis(opened.expireAfterMillis().orElseThrow());
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("session", opened.session());
-        json.put("ttlMs", ttl.toMillis());
-        json.put("safeMs", gateway.certain(ttl).toMillis());
-        return json;
-    }
-
-    private CompletionStage<HttpResponse> renewSession(RoutedRequest routed) {
-        return gateway.renewSession(session(routed)).thenApply(renewed -> Responses.json(Map.of("ok", true)));
-    }
-
-    private CompletionStage<HttpResponse> closeSession(RoutedRequest routed) {
-        return gateway.closeSession(session(routed)).thenApply(closed -> Responses.json(Map.of("ok", true)));
-    }
-
-    /** Renewing and closing may be repeated anyway, so a key of the same session asks for nothing more. */
-    private static long session(RoutedRequest routed) {
-        long session = RoutedRequest.number("the session", routed.word("session"), 1);
-        if (IdempotencyKey.of(routed).filter(key -> key.session() != session).isPresent()) {
-            throw HttpProblem.badRequest("the Idempotency-Key names another session than the path; leave it out");
-        }
-        return session;
     }
 
     private static byte[] key(JsonBody body) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
+import io.balsa.client.PerShard;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.coordination.Decoding;
 import io.balsa.http.handler.Gateway;
@@ -40,7 +41,7 @@ public record LockRoutes(Gateway gateway, WaitingRequests waiting) {
 
     public List<Route> routes() {
         List<Route> ofClients = List.of(
-                Route.get(Scope.SET, LOCKS, this::list).withParameters("prefix", "limit", PageToken.NEXT),
+                listOf(PerShard.single(gateway)),
                 Route.get(Scope.GROUP, LOCK, this::show).withParameters("after", "wait"),
                 Route.put(Scope.GROUP, LOCK, this::acquire)
                         .withParameters("wait", "permits", "limit")
@@ -51,14 +52,21 @@ public record LockRoutes(Gateway gateway, WaitingRequests waiting) {
                 .toList();
     }
 
-    private CompletionStage<HttpResponse> list(RoutedRequest routed) {
+    /** Returns the route that lists the locks of these groups. */
+    static Route listOf(PerShard<Gateway> groups) {
+        return Route.get(Scope.SET, LOCKS, routed -> list(groups, routed))
+                .withParameters("prefix", "limit", PageToken.NEXT);
+    }
+
+    private static CompletionStage<HttpResponse> list(PerShard<Gateway> groups, RoutedRequest routed) {
         String prefix = routed.text("prefix").orElse("");
         Optional<String> after = PageToken.read(routed).map(last -> new String(last, UTF_8));
         int limit = routed.integer("limit", LockQuery.Find.MAX_STATES);
         LockQuery query = HttpProblem.checked(() -> new LockQuery.Find(prefix, after, limit));
-        return gateway.query(CoordinationMachines.LOCKS, query.encode(), Consistency.LINEARIZABLE)
-                .thenApply(answer -> {
-                    LockState.Page page = decoded(() -> LockState.Page.decode(answer));
+        return groups.askAll(group -> group.query(CoordinationMachines.LOCKS, query.encode(), Consistency.LINEARIZABLE)
+                        .thenApply(answer -> decoded(() -> LockState.Page.decode(answer))))
+                .thenApply(pages -> {
+                    LockState.Page page = LockState.Page.merge(pages, Math.min(limit, LockQuery.Find.MAX_STATES));
                     Map<String, Object> json =
                             Json.fields(LockList.of(page.states()).json());
                     json.put(PageToken.NEXT, page.next().map(PageToken::of).orElse(null));

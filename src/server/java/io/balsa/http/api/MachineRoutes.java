@@ -45,7 +45,7 @@ public record MachineRoutes(Gateway gateway, WaitingRequests waiting) {
                         .forReaders());
     }
 
-    private static CompletionStage<byte[]> request(RoutedRequest routed) {
+    static CompletionStage<byte[]> request(RoutedRequest routed) {
         if (!routed.request().entity().isKnownEmpty() && !routed.mediaType().equals(JSON)) {
             routed.discardBody();
             throw HttpProblem.of(ProblemType.UNSUPPORTED_MEDIA_TYPE, routed.mediaType() + "; send " + JSON);

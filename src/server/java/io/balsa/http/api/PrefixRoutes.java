@@ -30,16 +30,16 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 @InternalApi
 public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
+    static final String PATH = "/api/v1/kv";
     static final String GENERATION = "generation";
 
-    private static final String PREFIX = "prefix";
-    private static final String LIMIT = "limit";
-    private static final String MAX_VALUE_BYTES = "maxValueBytes";
-    private static final String LIST_AGAIN =
-            "; list the keys again without after=, and continue from the index of that answer";
+    static final String PREFIX = "prefix";
+    static final String LIMIT = "limit";
+    static final String MAX_VALUE_BYTES = "maxValueBytes";
+    static final String LIST_AGAIN = "; list the keys again without after=, and continue from the index of that answer";
 
     public List<Route> routes() {
-        return List.of(Route.get(Scope.SET, "/api/v1/kv", this::keys)
+        return List.of(Route.get(Scope.SET, PATH, this::keys)
                 .withParameters(PREFIX, LIMIT, MAX_VALUE_BYTES, PageToken.NEXT, "after", GENERATION, "wait"));
     }
 
@@ -49,22 +49,27 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
-        KvQuery.Scan scan = new KvQuery.Scan(prefix(routed), PageToken.read(routed), limit(routed));
-        long maxValueBytes = routed.number(MAX_VALUE_BYTES, 0).orElse(Long.MAX_VALUE);
-        KvQuery.ScanWithExpiry query =
-                new KvQuery.ScanWithExpiry(scan, (int) Math.min(maxValueBytes, KvQuery.ScanWithExpiry.WHOLE));
-        return query.ask(bytes -> gateway.read(bytes, Consistency.LINEARIZABLE)).thenApply(applied -> {
-            KvReply.Listing page = KvReplies.decoded(KvReplies.answer(applied)::listing);
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("index", applied.index());
-            json.put("entries", page.pairs().stream().map(ChangeLine::fields).toList());
-            json.put(PageToken.NEXT, page.next().map(PageToken::of).orElse(null));
-            json.put("knowsExpiries", page.knowsExpiries());
-            return Responses.json(json);
-        });
+        return listing(routed)
+                .ask(bytes -> gateway.read(bytes, Consistency.LINEARIZABLE))
+                .thenApply(applied -> page(applied.index(), KvReplies.decoded(KvReplies.answer(applied)::listing)));
     }
 
-    private CompletionStage<HttpResponse> changes(RoutedRequest routed, long generation) {
+    static KvQuery.ScanWithExpiry listing(RoutedRequest routed) {
+        KvQuery.Scan scan = new KvQuery.Scan(prefix(routed), PageToken.read(routed), limit(routed));
+        long maxValueBytes = routed.number(MAX_VALUE_BYTES, 0).orElse(Long.MAX_VALUE);
+        return new KvQuery.ScanWithExpiry(scan, (int) Math.min(maxValueBytes, KvQuery.ScanWithExpiry.WHOLE));
+    }
+
+    static HttpResponse page(Object index, KvReply.Listing page) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("index", index);
+        json.put("entries", page.pairs().stream().map(ChangeLine::fields).toList());
+        json.put(PageToken.NEXT, page.next().map(PageToken::of).orElse(null));
+        json.put("knowsExpiries", page.knowsExpiries());
+        return Responses.json(json);
+    }
+
+    static void refuseOptionsOfLists(RoutedRequest routed) {
         if (routed.query(PageToken.NEXT).isPresent()) {
             throw HttpProblem.badRequest(
                     "next is for a list of keys; for more changes, send the index of the last answer as after");
@@ -72,6 +77,10 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
         if (routed.query(MAX_VALUE_BYTES).isPresent()) {
             throw HttpProblem.badRequest("maxValueBytes is for a list of keys; changes have whole values");
         }
+    }
+
+    private CompletionStage<HttpResponse> changes(RoutedRequest routed, long generation) {
+        refuseOptionsOfLists(routed);
         long after = WaitingRequests.after(routed).orElseThrow();
         KvQuery.Changes query = new KvQuery.Changes(prefix(routed), true, after, limit(routed));
         return awaitChanges(gateway, waiting, routed, new KvQuery.ChangesInGeneration(query, generation))
@@ -117,21 +126,23 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
                     : "the cluster no longer has all changes after " + after;
             throw HttpProblem.of(ProblemType.OUT_OF_RANGE, why + LIST_AGAIN);
         }
+        return changed(changes.next(), changes.changes());
+    }
+
+    static HttpResponse changed(Object index, List<KvReply.Change> changes) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("index", changes.next());
+        json.put("index", index);
         json.put(
                 "changes",
-                changes.changes().stream()
-                        .map(change -> ChangeLine.of(change).json())
-                        .toList());
+                changes.stream().map(change -> ChangeLine.of(change).json()).toList());
         return Responses.json(json);
     }
 
-    private static byte[] prefix(RoutedRequest routed) {
+    static byte[] prefix(RoutedRequest routed) {
         return routed.text(PREFIX).orElse("").getBytes(UTF_8);
     }
 
-    private static int limit(RoutedRequest routed) {
+    static int limit(RoutedRequest routed) {
         return routed.integer(LIMIT, KvQuery.Scan.MAX_PAIRS);
     }
 }

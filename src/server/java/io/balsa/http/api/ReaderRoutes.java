@@ -3,6 +3,7 @@ package io.balsa.http.api;
 import static io.balsa.http.api.MachineRoutes.MACHINE;
 
 import io.balsa.InternalApi;
+import io.balsa.client.PerShard;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.Responses;
@@ -12,9 +13,10 @@ import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.machine.JsonClient;
+import io.balsa.show.machine.JsonShards;
 import io.balsa.show.machine.ReaderAnswers;
-import io.balsa.typed.Event;
-import io.balsa.typed.protocol.Bookmark;
+import io.balsa.show.machine.ShardWaits;
+import io.balsa.typed.protocol.Bookmarks;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -22,7 +24,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes for the events of typed machines, and for their readers. Each request may be repeated. */
 @InternalApi
-public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
+public record ReaderRoutes(PerShard<Gateway> groups, WaitingRequests waiting, ShardWaits waits) {
     private static final String READERS = "/api/v1/readers";
     private static final String READER = READERS + "/{reader}";
     private static final String AFTER = "after";
@@ -38,19 +40,18 @@ public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
-        return ask(routed, machine -> machine.readers(false).list(), ReaderAnswers::of);
+        return ask(routed, JsonShards::readers);
     }
 
     private CompletionStage<HttpResponse> add(RoutedRequest routed) {
         String reader = reader(routed);
-        Bookmark after = after(routed);
-        return change(routed, machine -> machine.addReader(reader, after), ReaderAnswers::confirmed);
+        Bookmarks after = after(routed);
+        return change(routed, machine -> machine.addReader(reader, after));
     }
 
     private CompletionStage<HttpResponse> remove(RoutedRequest routed) {
         String reader = reader(routed);
-        return change(
-                routed, machine -> machine.readers(false).remove(reader), was -> ReaderAnswers.removed(reader, was));
+        return change(routed, machine -> machine.removeReader(reader));
     }
 
     private CompletionStage<HttpResponse> confirm(RoutedRequest routed) {
@@ -58,39 +59,40 @@ public record ReaderRoutes(Gateway gateway, WaitingRequests waiting) {
         if (routed.query(POSITION).isEmpty()) {
             throw HttpProblem.badRequest("position is missing: give that of the last handled event");
         }
-        Bookmark position = JsonClient.bookmark(routed.query(POSITION));
-        return change(routed, machine -> machine.readers(false).confirm(reader, position), ReaderAnswers::confirmed);
+        Bookmarks position = JsonClient.bookmark(routed.query(POSITION));
+        return change(routed, machine -> machine.confirm(reader, position));
     }
 
     private CompletionStage<HttpResponse> read(RoutedRequest routed) {
         String reader = reader(routed);
-        Bookmark after = after(routed);
-        Function<JsonClient, CompletionStage<List<Event<byte[]>>>> events = machine -> waiting.handle(
-                routed,
-                limit -> limit.until(found -> !found.isEmpty(), wait -> machine.readers(!wait.isZero())
-                        .read(reader, after, wait)));
-        return ask(routed, events, ReaderAnswers::of);
+        Bookmarks after = JsonShards.fitted(after(routed), groups);
+        return ask(routed, machine -> groups.get(0)
+                .offClientThread(waiting.handle(
+                        routed,
+                        limit -> limit.until(
+                                found -> !found.isEmpty(), wait -> machine.events(reader, after, wait, waits))))
+                .thenApply(events -> ReaderAnswers.of(events, groups.set())));
     }
 
     private static String reader(RoutedRequest routed) {
         return JsonClient.reader(routed.word("reader"));
     }
 
-    private static Bookmark after(RoutedRequest routed) {
+    private static Bookmarks after(RoutedRequest routed) {
         return JsonClient.bookmark(routed.query(AFTER));
     }
 
-    private <T> CompletionStage<HttpResponse> change(
-            RoutedRequest routed, Function<JsonClient, CompletionStage<T>> request, Function<T, Answer> answer) {
-        return ask(routed, request, answer).exceptionally(failure -> {
+    private CompletionStage<HttpResponse> change(
+            RoutedRequest routed, Function<JsonShards, CompletionStage<Answer>> request) {
+        return ask(routed, request).exceptionally(failure -> {
             throw HttpProblem.of(failure).repeatable();
         });
     }
 
-    private <T> CompletionStage<HttpResponse> ask(
-            RoutedRequest routed, Function<JsonClient, CompletionStage<T>> request, Function<T, Answer> answer) {
-        return gateway.offClientThread(
-                        gateway.typedMachine(routed.query(MACHINE)).thenCompose(request))
-                .thenApply(result -> Responses.json(answer.apply(result).json()));
+    private CompletionStage<HttpResponse> ask(
+            RoutedRequest routed, Function<JsonShards, CompletionStage<Answer>> request) {
+        CompletionStage<Answer> answer = groups.askAll(group -> group.typedMachine(routed.query(MACHINE)))
+                .thenCompose(machines -> request.apply(new JsonShards(new PerShard<>(groups.set(), machines))));
+        return groups.get(0).offClientThread(answer).thenApply(result -> Responses.json(result.json()));
     }
 }

@@ -8,13 +8,16 @@ import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.model.Scope;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.MoveShards;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.shard.LocalShards;
 import io.balsa.shard.ShardMap;
+import io.balsa.show.Json;
 import io.balsa.show.ShardTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -26,7 +29,10 @@ public record ShardRoutes(Gateway main, LocalShards shards) {
         return List.of(
                 Route.get(Scope.CLUSTER, "/api/v1/shards", this::list).ignoringParameters(),
                 moving("/api/v1/shards/balance", this::balance),
-                moving("/api/v1/shards/drain", this::drain));
+                moving("/api/v1/shards/drain", this::drain),
+                Route.post(Scope.CLUSTER, "/api/v1/shards/remove", this::remove)
+                        .withBody()
+                        .forAdministrators());
     }
 
     private static Route moving(String path, Route.Handler handler) {
@@ -39,7 +45,15 @@ public record ShardRoutes(Gateway main, LocalShards shards) {
     /** This node answers by itself, because a dashboard asks each second. */
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
         ShardMap map = shards.map();
-        return CompletableFuture.completedFuture(answer(map.list(0, map.sharding())));
+        Map<String, Object> json =
+                Json.fields(ShardTable.of(map.list(0, map.sharding())).json());
+        record Quota(String group, long quotaBytes) {}
+        json.put(
+                "quotas",
+                shards.ceilings().entrySet().stream()
+                        .map(one -> new Quota(one.getKey(), one.getValue()))
+                        .toList());
+        return CompletableFuture.completedFuture(Responses.json(json));
     }
 
     private CompletionStage<HttpResponse> balance(RoutedRequest routed) {
@@ -55,6 +69,14 @@ public record ShardRoutes(Gateway main, LocalShards shards) {
             }
             return move(routed, new MoveShards(body.texts("members"), List.of(), body.flag("dryRun")));
         });
+    }
+
+    private CompletionStage<HttpResponse> remove(RoutedRequest routed) {
+        return JsonBody.of(routed, "set", "acceptDataLoss", "dryRun")
+                .thenApply(body -> new AdminQuestion.RemoveShards(
+                        body.text("set"), body.flag("acceptDataLoss"), body.flag("dryRun")))
+                .thenCompose(question -> main.administer(admin -> admin.shards().remove(question)))
+                .thenApply(ShardRoutes::answer);
     }
 
     private CompletionStage<HttpResponse> move(RoutedRequest routed, MoveShards question) {

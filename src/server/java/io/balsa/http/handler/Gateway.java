@@ -123,6 +123,12 @@ public final class Gateway {
         return supported((wait.isZero() ? connection : waiting).machine(machine).await(query, wait));
     }
 
+    /** Does {@link #await} for the key-value store of a shard, whose nodes all know named machines. */
+    public CompletionStage<Applied> awaitKeys(byte[] query, Duration wait) {
+        return offClientThread((wait.isZero() ? connection : waiting)
+                .await(MachineAddress.put(CoordinationMachines.KEYS, query), wait));
+    }
+
     /** Queries the main state machine. The answer has the last index that was applied to the queried state. */
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
         return offClientThread(connection.read(query, consistency));

@@ -1,9 +1,11 @@
 package io.balsa.http.handler;
 
 import io.balsa.InternalApi;
+import io.balsa.show.machine.SetSession;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * The session and sequence of an {@code Idempotency-Key} header. A command with a key is applied once, whichever node
@@ -17,6 +19,22 @@ public record IdempotencyKey(long session, long sequence) {
 
     public static Optional<IdempotencyKey> of(RoutedRequest routed) {
         return routed.header(HEADER).map(IdempotencyKey::parse);
+    }
+
+    /** Returns a request to a set with the key that it has in one of the shards. */
+    public static RoutedRequest inShard(RoutedRequest routed, int shard, int count) {
+        return routed.header(HEADER)
+                .map(text -> {
+                    String[] parts = text.replace("\"", "").split(":", 2);
+                    String own = SetSession.parse(parts[0], count).ids().get(shard) + ":"
+                            + (parts.length > 1 ? parts[1] : "");
+                    return new RoutedRequest(
+                            routed.request().removeHeader(HEADER).addHeader(RawHeader.create(HEADER, own)),
+                            routed.words(),
+                            routed.system(),
+                            routed.limits());
+                })
+                .orElse(routed);
     }
 
     private static IdempotencyKey parse(String text) {

@@ -1,27 +1,24 @@
 package io.balsa.http.tunnel;
 
-import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.client.delivery.UrgentRequests;
 import io.balsa.client.tunnel.Frame;
 import io.balsa.client.tunnel.TunnelReader;
 import io.balsa.client.tunnel.WebSocket;
+import io.balsa.config.Settings;
 import io.balsa.http.socket.OpenConnection;
-import io.balsa.protocol.Request;
+import io.balsa.protocol.Target;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
- * The node's end of one tunnel: it reads frames, and admits a request if the client may send it and there is memory for
- * it. {@link TunnelStage} calls it from one thread at a time.
+ * The node's end of one tunnel: it reads frames, and passes each to its channel.
+ * {@link TunnelStage} calls it from one thread at a time.
  */
 final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
-    /**
-     * By this many bytes a frame may exceed the largest command. That covers the frame's other fields, and also a whole
-     * batch of several commands, which a client keeps below this size.
-     */
-    private static final int BATCH = 64 * 1024;
 
     /**
      * A silent tunnel is kept for at least this time, whatever the idle timeout is, because a client pings only every
@@ -32,28 +29,25 @@ final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
     private final TunnelRoutes.Shared shared;
     private final TunnelAccess access;
     private final TunnelOutbox outbox;
-    private final TunnelRequests requests;
-    private final TunnelSubscriptions subscriptions;
+    private final Function<String, Optional<TunnelRoutes.Shared>> groups;
     private final TunnelReader reader = new TunnelReader(true, this);
-    private final TunnelMemory pending;
-    private final TunnelMemory waiting;
-    private volatile boolean open = true;
+    private final Map<Long, TunnelChannel> channels = new ConcurrentHashMap<>();
+
+    /** The newest channel to each group, so that a client cannot have more channels than there are groups. */
+    private final Map<String, TunnelChannel> ofGroups = new HashMap<>();
 
     /** The time since the last whole frame, counted in checks so that a pause of this process does not count. */
     private Duration silence = Duration.ZERO;
 
-    /** The memory of the large frame that is being read. */
-    private long incomplete;
+    /** The channel of the next frame. */
+    private long receiving;
 
-    Tunnel(TunnelRoutes.Shared shared, TunnelAccess access) {
+    /** @param groups finds the group of an {@link Frame.OpenChannel} */
+    Tunnel(TunnelRoutes.Shared shared, TunnelAccess access, Function<String, Optional<TunnelRoutes.Shared>> groups) {
         this.shared = shared;
         this.access = access;
+        this.groups = groups;
         this.outbox = new TunnelOutbox(shared.backlog());
-        this.pending = new TunnelMemory(shared.pending());
-        this.waiting = new TunnelMemory(shared.waiting());
-        this.requests = new TunnelRequests(shared, access, () -> open, outbox);
-        this.subscriptions =
-                new TunnelSubscriptions(shared.gateway().transport(), shared.subscriptions(), outbox, access);
     }
 
     TunnelOutbox outbox() {
@@ -63,7 +57,7 @@ final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
     /** Greets the client. */
     void start(Runnable onOutboxChange) {
         outbox.open(onOutboxChange);
-        shared.states().tell(outbox);
+        openChannel(0, shared);
     }
 
     /** Reads the next bytes. Returns false if the client has closed the tunnel, or sends no frames. */
@@ -87,118 +81,57 @@ final class Tunnel implements TunnelReader.Receiver, OpenConnection.Upgrade {
     /** Frees what the tunnel has. Its open requests free their memory when they end. */
     @Override
     public void close() {
-        open = false;
         outbox.abort();
-        subscriptions.cancelAll();
-        shared.states().forget(outbox);
-        releaseIncomplete();
+        channels.keySet().forEach(this::closeChannel);
     }
 
     @Override
     public boolean admits(long id, int size, int kept) {
-        int limit = shared.config().client().maxCommandBytes();
-        if (size > (long) limit + Request.ROOM + BATCH) {
-            String reason = size + " bytes, more than the servers' raft.max-command-size " + limit;
-            outbox.send(new Frame.Failed(id, false, Optional.of(Refusal.TOO_LARGE), reason));
-            return false;
-        } else if (size <= TunnelMemory.SMALL) {
-            return true;
-        } else if (!pending.tryTake(TunnelMemory.cost(kept) - incomplete, incomplete)) {
-            releaseIncomplete();
-            outbox.send(busy(id));
-            return false;
-        }
-        incomplete = TunnelMemory.cost(kept);
-        return true;
-    }
-
-    private void releaseIncomplete() {
-        pending.release(incomplete);
-        incomplete = 0;
+        TunnelChannel channel = channels.get(receiving);
+        boolean admitted = channel == null ? size <= TunnelMemory.SMALL : channel.admits(id, size, kept);
+        receiving = admitted ? receiving : 0;
+        return admitted;
     }
 
     @Override
     public void onFrame(Frame frame, int bytes) {
         silence = Duration.ZERO;
-        Optional<Frame> refusal = access.refusal(frame);
-        if (refusal.isPresent()) {
-            outbox.send(refusal.get());
-        } else if (frame instanceof Frame.Relay relay) {
-            onRelay(relay, bytes);
-        } else if (frame instanceof Frame.Ask ask) {
-            admit(frame, bytes).ifPresent(answer -> requests.ask(ask, answer));
-        } else {
-            onOther(frame);
-        }
-        releaseIncomplete();
-    }
-
-    /**
-     * Passes a request on. If there is no memory for another waiting query, the query is answered at once instead of
-     * waiting, as it is by a leader that has too many.
-     */
-    private void onRelay(Frame.Relay relay, int bytes) {
-        long cost = TunnelMemory.cost(bytes);
-        if (relay.request().mayWait() && waiting.tryTake(cost, 0)) {
-            requests.relay(relay, bytes, true, answering(() -> waiting.release(cost)));
-        } else {
-            admit(relay, bytes).ifPresent(answer -> requests.relay(relay, bytes, false, answer));
+        TunnelChannel channel = channels.get(receiving);
+        receiving = 0;
+        if (frame instanceof Frame.OnChannel) {
+            receiving = frame.id();
+        } else if (frame instanceof Frame.OpenChannel open) {
+            groups.apply(open.shard()).ifPresentOrElse(group -> openChannel(open.id(), group), () -> refuse(open));
+        } else if (frame instanceof Frame.CloseChannel) {
+            closeChannel(frame.id());
+        } else if (channel != null) {
+            channel.onFrame(frame, bytes);
         }
     }
 
-    private void onOther(Frame frame) {
-        if (frame instanceof Frame.Ping) {
-            shared.states().tell(outbox);
-        } else if (frame instanceof Frame.Subscribe subscribe && subscribe.from() > 0) {
-            subscriptions.subscribe(frame.id(), subscribe.from());
-        } else if (frame instanceof Frame.Subscribe) {
-            outbox.send(new Frame.Failed(
-                    frame.id(), false, Optional.of(Refusal.OUT_OF_RANGE), "the first index of the log is 1"));
-        } else if (frame instanceof Frame.Processed processed) {
-            subscriptions.confirm(frame.id(), processed.index());
-        } else if (frame instanceof Frame.Unsubscribe) {
-            subscriptions.cancel(frame.id());
-        } else {
-            String reason = "this node is too old for the request; upgrade all nodes";
-            outbox.send(new Frame.Failed(frame.id(), false, Optional.of(Refusal.UNSUPPORTED), reason));
-        }
+    private void openChannel(long id, TunnelRoutes.Shared group) {
+        Optional<TunnelChannel> before = Optional.ofNullable(ofGroups.get(group.name()));
+        before.filter(channels.values()::remove).ifPresent(TunnelChannel::close);
+        closeChannel(id);
+        TunnelChannel channel = new TunnelChannel(id, group, access.in(group.name()), outbox, before);
+        channels.put(id, channel);
+        ofGroups.put(group.name(), channel);
+        channel.greet();
+    }
+
+    /** Greets as the main group, as a handshake for an unknown shard does. */
+    private void refuse(Frame.OpenChannel open) {
+        Settings node = shared.config().settings();
+        outbox.channel(open.id(), () -> true)
+                .send(new Frame.State(0, new Target(node.clusterId(), node.group()), node.address(), false, true));
+    }
+
+    private void closeChannel(long id) {
+        Optional.ofNullable(channels.remove(id)).ifPresent(TunnelChannel::close);
     }
 
     @Override
     public void onPing(byte[] payload) {
         outbox.pong(payload);
-    }
-
-    /**
-     * Reserves memory for a request. Returns the function that sends its answer and frees the memory. If there is no
-     * memory, answers that the node is busy and returns nothing.
-     */
-    private Optional<Consumer<Frame>> admit(Frame frame, int bytes) {
-        long cost = TunnelMemory.cost(bytes);
-        if (incomplete > 0 || pending.tryTake(cost, 0)) {
-            incomplete = 0;
-            return Optional.of(answering(() -> pending.release(cost)));
-        } else if (frame instanceof Frame.Relay relay
-                && !(relay.request() instanceof Request.Query)
-                && pending.tryTakeReserve(UrgentRequests.isUrgent(relay.request()))) {
-            return Optional.of(answering(pending::releaseReserve));
-        }
-        outbox.send(busy(frame.id()));
-        return Optional.empty();
-    }
-
-    private Consumer<Frame> answering(Runnable release) {
-        return answer -> {
-            release.run();
-            outbox.send(answer);
-        };
-    }
-
-    private static Frame busy(long id) {
-        return new Frame.Failed(
-                id,
-                false,
-                Optional.empty(),
-                "the node is busy: more than its raft.client.max-pending wait for an answer");
     }
 }

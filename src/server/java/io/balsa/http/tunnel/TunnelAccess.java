@@ -42,6 +42,11 @@ final class TunnelAccess {
         this.administering = decide(Kind.ADMIN);
     }
 
+    /** Returns the access of the same client to another group. */
+    TunnelAccess in(String group) {
+        return new TunnelAccess(authenticator, audit, handshake, group);
+    }
+
     /** Returns false when the token was revoked or has another role, or the certificate has expired. */
     boolean isUnchanged() {
         Authenticator.Decision reading = decide(Kind.READ);

@@ -5,6 +5,7 @@ import io.balsa.client.tunnel.WebSocket;
 import io.balsa.http.socket.SocketStage;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -45,23 +46,33 @@ final class TunnelOutbox {
         backlog.add(this);
     }
 
-    /** Queues a frame. Returns false if there was no room for it, so that a failure was queued in its place. */
-    boolean send(Frame frame) {
+    /** Returns the way to one channel, which drops all frames when that is no longer open. */
+    FrameSink channel(long id, BooleanSupplier isOpen) {
+        return new FrameSink() {
+            @Override
+            public boolean send(Frame frame) {
+                return isOpen.getAsBoolean() && TunnelOutbox.this.send(id, frame);
+            }
+
+            @Override
+            public boolean offer(Frame frame) {
+                return isOpen.getAsBoolean() && TunnelOutbox.this.offer(id, frame);
+            }
+        };
+    }
+
+    private boolean send(long channel, Frame frame) {
         boolean full = isFull();
-        byte[] bytes = encode(frame);
+        byte[] bytes = encode(channel, frame);
         boolean fits = bytes.length <= SMALL || !full;
-        add(fits ? bytes : encode(new Frame.Failed(frame.id(), true, Optional.empty(), BACKLOG)), full);
+        add(fits ? bytes : encode(channel, new Frame.Failed(frame.id(), true, Optional.empty(), BACKLOG)), full);
         return fits;
     }
 
-    /**
-     * Queues a frame that the client has not asked for. Returns false, and queues nothing, if the client has fallen
-     * behind or is gone.
-     */
-    boolean offer(Frame frame) {
+    private boolean offer(long channel, Frame frame) {
         boolean room = !backlog.isFull() && isKeepingUp();
         if (room) {
-            add(encode(frame), false);
+            add(encode(channel, frame), false);
         }
         return room;
     }
@@ -142,7 +153,8 @@ final class TunnelOutbox {
         }
     }
 
-    private static byte[] encode(Frame frame) {
-        return WebSocket.encode(List.of(frame), Optional.empty());
+    private static byte[] encode(long channel, Frame frame) {
+        return WebSocket.encode(
+                channel == 0 ? List.of(frame) : List.of(new Frame.OnChannel(channel), frame), Optional.empty());
     }
 }

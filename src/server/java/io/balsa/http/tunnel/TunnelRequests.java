@@ -37,13 +37,13 @@ final class TunnelRequests {
     private final String self;
     private final TunnelAccess access;
     private final BooleanSupplier isOpen;
-    private final TunnelOutbox outbox;
+    private final FrameSink outbox;
     private final TunnelWatches watches;
 
     /**
      * @param outbox takes the frames that are not the final answer to a request
      */
-    TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen, TunnelOutbox outbox) {
+    TunnelRequests(TunnelRoutes.Shared shared, TunnelAccess access, BooleanSupplier isOpen, FrameSink outbox) {
         this.gateway = shared.gateway();
         this.reads = shared.reads();
         this.watchReads = shared.watchReads();

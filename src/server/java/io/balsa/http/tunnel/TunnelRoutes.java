@@ -20,12 +20,15 @@ import io.balsa.model.Scope;
 import io.balsa.tls.CredentialFiles;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -49,6 +52,8 @@ public final class TunnelRoutes {
     private final WaitingRequests waiting;
     private final Authenticator authenticator;
     private final AuditLog audit = new AuditLog();
+    private final Function<String, Optional<Group>> groups;
+    private final Map<String, Shared> opened = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
 
     /**
@@ -61,6 +66,7 @@ public final class TunnelRoutes {
      *     read
      */
     record Shared(
+            String name,
             Gateway gateway,
             NodeConfig config,
             TunnelStates states,
@@ -72,7 +78,16 @@ public final class TunnelRoutes {
             SharedQueries watches,
             Semaphore subscriptions) {}
 
-    public TunnelRoutes(NodeConfig config, WaitingRequests waiting, CredentialFiles files) {
+    /** A group that tunnels may lead to. */
+    public record Group(Gateway gateway, BooleanSupplier hasLeader) {}
+
+    /** @param groups finds the main group and the declared shards by their names */
+    public TunnelRoutes(
+            NodeConfig config,
+            WaitingRequests waiting,
+            CredentialFiles files,
+            Function<String, Optional<Group>> groups) {
+        this.groups = groups;
         long bytes = config.client().maxPendingBytes();
         this.config = config;
         this.pendingBytes = new SharedBytes(bytes);
@@ -84,9 +99,21 @@ public final class TunnelRoutes {
     }
 
     /** Returns the route for the tunnels to one group. */
-    public List<Route> routes(Gateway gateway, String group, BooleanSupplier hasLeader) {
+    public List<Route> routes(String group) {
+        return List.of(Route.get(
+                Scope.GROUP, WebSocket.PATH, routed -> open(routed, find(group).orElseThrow(), group)));
+    }
+
+    private Optional<Shared> find(String shard) {
+        String name = shard.isEmpty() ? config.settings().group() : shard;
+        return groups.apply(name)
+                .map(group -> opened.computeIfAbsent(name, first -> share(name, group.gateway(), group.hasLeader())));
+    }
+
+    private Shared share(String group, Gateway gateway, BooleanSupplier hasLeader) {
         int readsAtOnce = WaitingRequests.readsAtOnce(config.client().maxPendingBytes());
-        Shared shared = new Shared(
+        return new Shared(
+                group,
                 gateway,
                 config,
                 new TunnelStates(config.settings(), group, hasLeader),
@@ -98,7 +125,6 @@ public final class TunnelRoutes {
                 new SharedQueries((query, answer) ->
                         gateway.waitingTransport().await(query, Consistency.LINEARIZABLE, SharedQueries.WAIT, answer)),
                 subscriptions);
-        return List.of(Route.get(Scope.GROUP, WebSocket.PATH, routed -> open(routed, shared, group)));
     }
 
     /** Returns the number of open tunnels. */
@@ -114,7 +140,8 @@ public final class TunnelRoutes {
         }
         Tunnel tunnel = new Tunnel(
                 shared,
-                new TunnelAccess(authenticator, audit, HttpRequest.create().addHeaders(request.getHeaders()), group));
+                new TunnelAccess(authenticator, audit, HttpRequest.create().addHeaders(request.getHeaders()), group),
+                this::find);
         CompletionStage<?> ended = waiting.keep(request, () -> ConnectionStage.upgrade(request, tunnel));
         count.incrementAndGet();
         ended.thenRun(count::decrementAndGet);

@@ -20,7 +20,7 @@ final class TunnelStates {
     private final Target target;
     private final String address;
     private final BooleanSupplier hasLeader;
-    private final Set<TunnelOutbox> waiting = new HashSet<>();
+    private final Set<FrameSink> waiting = new HashSet<>();
     private boolean polling;
 
     TunnelStates(Settings settings, String group, BooleanSupplier hasLeader) {
@@ -29,16 +29,16 @@ final class TunnelStates {
         this.hasLeader = hasLeader;
     }
 
-    synchronized void tell(TunnelOutbox outbox) {
+    synchronized void tell(FrameSink outbox) {
         boolean known = hasLeader.getAsBoolean();
-        outbox.send(new Frame.State(0, target, address, known));
+        outbox.send(new Frame.State(0, target, address, known, true));
         if (!known) {
             waiting.add(outbox);
             pollLater();
         }
     }
 
-    synchronized void forget(TunnelOutbox outbox) {
+    synchronized void forget(FrameSink outbox) {
         waiting.remove(outbox);
     }
 
@@ -52,7 +52,7 @@ final class TunnelStates {
     private synchronized void poll() {
         polling = false;
         if (hasLeader.getAsBoolean()) {
-            waiting.forEach(outbox -> outbox.send(new Frame.State(0, target, address, true)));
+            waiting.forEach(outbox -> outbox.send(new Frame.State(0, target, address, true, true)));
             waiting.clear();
         }
         pollLater();

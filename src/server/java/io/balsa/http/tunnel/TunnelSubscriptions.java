@@ -24,7 +24,7 @@ final class TunnelSubscriptions {
 
     private final Transport transport;
     private final Semaphore slots;
-    private final TunnelOutbox outbox;
+    private final FrameSink outbox;
     private final TunnelAccess access;
     private final Map<Long, Running> running = new ConcurrentHashMap<>();
 
@@ -37,7 +37,7 @@ final class TunnelSubscriptions {
     /**
      * @param slots shared by all tunnels of the node
      */
-    TunnelSubscriptions(Transport transport, Semaphore slots, TunnelOutbox outbox, TunnelAccess access) {
+    TunnelSubscriptions(Transport transport, Semaphore slots, FrameSink outbox, TunnelAccess access) {
         this.transport = transport;
         this.slots = slots;
         this.outbox = outbox;

@@ -20,12 +20,12 @@ final class TunnelWatches {
     static final int MOST_CONTINUED = 32;
 
     private final SharedQueries queries;
-    private final TunnelOutbox outbox;
+    private final FrameSink outbox;
 
     /** The open queries that the node has sent by itself. Without this set, a late watch would get answers twice. */
     private final Set<ByteBuffer> continued = ConcurrentHashMap.newKeySet();
 
-    TunnelWatches(SharedQueries queries, TunnelOutbox outbox) {
+    TunnelWatches(SharedQueries queries, FrameSink outbox) {
         this.queries = queries;
         this.outbox = outbox;
     }

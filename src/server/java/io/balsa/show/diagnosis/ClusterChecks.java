@@ -94,7 +94,7 @@ public record ClusterChecks(
 
     private static Stream<Finding> tooFewReplicas(Shard shard) {
         int replicas = shard.status().replicas();
-        return replicas >= shard.set().replicas()
+        return replicas >= shard.replicas()
                 ? Stream.empty()
                 : Stream.of(Finding.of(
                         Kind.ALARM,

@@ -3,6 +3,7 @@ package io.balsa.show.machine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
@@ -18,9 +19,11 @@ import io.balsa.threads.Waits;
 import io.balsa.typed.EncodedClient;
 import io.balsa.typed.ReaderRequests;
 import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.Bookmarks;
 import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.Explanation;
+import io.balsa.typed.protocol.RoutingQuestion;
 import io.balsa.typed.protocol.StashReply;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -158,6 +161,32 @@ public final class JsonClient {
         return client.connection().read(addressed(query), freshness);
     }
 
+    /** Returns the name of the state machine; empty for the main one. */
+    Optional<String> name() {
+        return machine;
+    }
+
+    /** Asks any replica for the routing key of a request, and the leader if that has none, because it may be behind. */
+    CompletionStage<byte[]> routingKey(RoutingQuestion question) {
+        byte[] query = question.encode();
+        return read(query, Freshness.of(Consistency.STALE))
+                .thenCompose(first -> RoutingQuestion.keyIn(first.reply()).isPresent()
+                        ? CompletableFuture.completedFuture(first)
+                        : client.read(query))
+                .exceptionally(failure -> {
+                    throw explained(failure);
+                })
+                .thenApply(
+                        answer -> RoutingQuestion.keyIn(answer.reply()).orElseThrow(() -> withoutKey(answer.reply())));
+    }
+
+    private MachineRefusal withoutKey(byte[] reply) {
+        Optional<String> reason = EncodedClient.isRefusal(reply)
+                ? Optional.of("a node is too old to name the routing key; upgrade all nodes")
+                : Explanation.reasonIn(reply);
+        return reason.isPresent() ? unreadable(reason) : notTyped();
+    }
+
     /** Sends a query that waits for its condition. */
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         return encoded.await(query, wait, answer -> answer).exceptionally(failure -> {
@@ -238,9 +267,9 @@ public final class JsonClient {
      *
      * @throws MachineRefusal when the text is neither
      */
-    public static Bookmark bookmark(Optional<String> text) {
+    public static Bookmarks bookmark(Optional<String> text) {
         try {
-            return text.map(Bookmark::parse).orElse(Bookmark.CONFIRMED);
+            return text.map(Bookmarks::parse).orElse(Bookmarks.CONFIRMED);
         } catch (IllegalArgumentException invalid) {
             throw new MachineRefusal(Kind.MALFORMED, invalid.getMessage());
         }

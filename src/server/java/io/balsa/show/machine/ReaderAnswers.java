@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.InternalApi;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.model.ShardSet;
 import io.balsa.show.Answer;
 import io.balsa.show.TextTable;
 import io.balsa.typed.Event;
@@ -14,6 +15,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The answers to the readers of events, and to the operator who looks at them. */
 @InternalApi
@@ -28,7 +31,7 @@ public final class ReaderAnswers {
 
     private record Listing(long newest, long kept, long bytes, List<Row> readers) {}
 
-    private record Position(boolean ok, long confirmed) {}
+    private record Position(boolean ok, Object confirmed) {}
 
     public static Answer of(Readers readers) {
         TextTable table = new TextTable("READER", "CONFIRMED", "BEHIND", "LAG");
@@ -44,9 +47,11 @@ public final class ReaderAnswers {
         return Answer.of(new Listing(readers.newest(), readers.kept(), readers.bytes(), rows), title, table);
     }
 
-    /** Returns the answer to a request that adds a reader or confirms a position. */
-    public static Answer confirmed(long position) {
-        return Answer.of(new Position(true, position), Long.toString(position), "OK  confirmed " + position);
+    /** Returns the answer to a request that adds a reader or confirms, with the position in each group. */
+    public static Answer confirmed(List<Long> positions) {
+        String text = positions.stream().map(String::valueOf).collect(Collectors.joining(","));
+        return Answer.of(
+                new Position(true, positions.size() == 1 ? positions.get(0) : text), text, "OK  confirmed " + text);
     }
 
     /** @throws RefusedException when the reader has not existed */
@@ -57,14 +62,18 @@ public final class ReaderAnswers {
         return Answer.of(Map.of("ok", true), "OK");
     }
 
-    /** @param events each is the name of its record, a blank, and the record */
-    public static Answer of(List<Event<byte[]>> events) {
-        TextTable table = new TextTable("POSITION", "TYPE", "EVENT");
+    /**
+     * @param events each is the name of its record, a blank, and the record
+     * @param set that they are from; empty for a single group
+     */
+    public static Answer of(List<Event<byte[]>> events, Optional<ShardSet> set) {
+        TextTable table = new TextTable(set.isPresent() ? "BOOKMARK" : "POSITION", "TYPE", "EVENT");
         List<Map<String, Object>> all = new ArrayList<>();
         for (Event<byte[]> event : events) {
             byte[] bytes = event.value();
             int blank = blankIn(bytes);
             Map<String, Object> json = new LinkedHashMap<>();
+            set.ifPresent(known -> json.put("shard", known.group(event.shard())));
             json.put("position", event.position());
             json.put("index", event.index());
             json.put("timeMs", event.time());
@@ -73,7 +82,7 @@ public final class ReaderAnswers {
             json.put("version", event.version());
             json.put("type", new String(bytes, 0, blank, UTF_8));
             String line = JsonText.put(json, "event", Arrays.copyOfRange(bytes, blank + 1, bytes.length));
-            table.row(event.position(), json.get("type"), line);
+            table.row(json.get(set.isPresent() ? "bookmark" : "position"), json.get("type"), line);
             all.add(json);
         }
         return Answer.of(Map.of("events", all), table);

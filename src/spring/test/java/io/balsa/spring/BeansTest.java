@@ -8,6 +8,12 @@ import io.balsa.client.Connection;
 import io.balsa.coordination.Coordination;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.testkit.TestCluster;
+import io.balsa.typed.Command;
+import io.balsa.typed.Effect;
+import io.balsa.typed.Handlers;
+import io.balsa.typed.RoutingKey;
+import io.balsa.typed.TypedClient;
+import io.balsa.typed.TypedMachine;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,6 +22,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -50,6 +57,42 @@ final class BeansTest {
         });
     }
 
+    /** Sums up the amounts of all keys in its shard. */
+    public static final class Sum extends TypedMachine<Long> {
+        public record Add(@RoutingKey String key, long amount) implements Command<Long> {}
+
+        @Override
+        protected Long emptyState() {
+            return 0L;
+        }
+
+        @Override
+        protected Handlers<Long> handlers() {
+            return newHandlers().onCommand(Add.class, (sum, add) -> Effect.persist(sum + add.amount())
+                    .thenReply(sum + add.amount()));
+        }
+    }
+
+    record Till(@Qualifier("sums") TypedClient sums) {}
+
+    @Test
+    void theDevelopmentNodeHasShardsAndEachSetIsABean() {
+        Apps.starter()
+                .withPropertyValues(
+                        "balsa.client.timeout=60s",
+                        "balsa.shards.sums.count=2",
+                        "balsa.shards.sums.state-machine=" + Sum.class.getName(),
+                        "balsa.shards.keys.count=1",
+                        "balsa.shards.keys.state-machine=" + KeyValueMachine.class.getName())
+                .withBean(Till.class)
+                .run(context -> assertThat(context.getBean(Till.class)
+                                .sums()
+                                .submit(new Sum.Add("a", 5))
+                                .toCompletableFuture()
+                                .join())
+                        .isEqualTo(5));
+    }
+
     @Test
     void offCreatesNothing() {
         Apps.starter().withPropertyValues("balsa.mode=off").run(context -> assertThat(context.getBeanDefinitionNames())
@@ -68,7 +111,8 @@ final class BeansTest {
 
         Apps.starter().withClassLoader(without).run(context -> assertThat(context.getBeanDefinitionNames())
                 .filteredOn(name -> name.startsWith("balsa"))
-                .containsExactlyInAnyOrder("balsa", "balsaNode", "balsaCoordination", "balsaShutdownOrder"));
+                .containsExactlyInAnyOrder(
+                        "balsa", "balsaNode", "balsaCoordination", "balsaShutdownOrder", "balsaSetClients"));
     }
 
     @Test
@@ -84,7 +128,10 @@ final class BeansTest {
                     .run(context -> assertThat(context.getBeanDefinitionNames())
                             .filteredOn(name -> name.startsWith("balsa"))
                             .containsExactlyInAnyOrder(
-                                    "balsaShutdownOrder", "balsaLockRegistryType", "balsaLeaderInitiator"));
+                                    "balsaShutdownOrder",
+                                    "balsaSetClients",
+                                    "balsaLockRegistryType",
+                                    "balsaLeaderInitiator"));
         }
     }
 

@@ -45,7 +45,7 @@ public final class OutboxScenario {
 
     private void answer(int first) {
         for (int id = first; id < first + FRAMES; id++) {
-            outbox.send(new Frame.AtWork(id + 1));
+            outbox.channel(0, () -> true).send(new Frame.AtWork(id + 1));
         }
     }
 

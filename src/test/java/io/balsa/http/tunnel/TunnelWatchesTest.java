@@ -38,7 +38,7 @@ final class TunnelWatchesTest {
     /** A tunnel as its client sees it. */
     private final class Client {
         private final TunnelOutbox outbox = new TunnelOutbox(backlog);
-        private final TunnelWatches watches = new TunnelWatches(queries, outbox);
+        private final TunnelWatches watches = new TunnelWatches(queries, outbox.channel(0, () -> true));
         private final List<Frame> lastAnswers = new ArrayList<>();
         private final List<byte[]> askedAlone = new ArrayList<>();
 

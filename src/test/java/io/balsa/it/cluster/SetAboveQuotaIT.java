@@ -25,7 +25,7 @@ final class SetAboveQuotaIT {
         try (Nodes nodes =
                 Nodes.started(folder, 3, Map.of("raft.quota", "1 MiB", "raft.state-machine", Orders.class.getName()))) {
             nodes.awaitNewestFormats();
-            Waiting.join(TypedClient.of(nodes.raft(1)).submit(new Orders.Order(400_000)));
+            Waiting.join(TypedClient.of(nodes.raft(1)).submit(new Orders.Order(512_000)));
             List.of(1, 2, 3).forEach(nodes::crash);
 
             nodes.set("raft.shards.accounts.count", 1);

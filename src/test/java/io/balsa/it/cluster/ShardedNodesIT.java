@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The life of a cluster of {@code bin/node.sh} with shards, as {@code shards.md} tells it. Each node lacks one
+ * The life of a cluster of {@code bin/node.sh} with shards, as the manual tells it. Each node lacks one
  * shard.
  */
 final class ShardedNodesIT {
@@ -61,7 +61,7 @@ final class ShardedNodesIT {
     void shardsAreServedRepairedSavedDrainedAndRestored() throws Exception {
         prepare("first", 4);
         start();
-        ShownOutput.check("shards.md", "shard list", verb("shard", "list"), ShardedNodesIT::withoutReports);
+        ShownOutput.check("shards-operations.md", "shard list", verb("shard", "list"), ShardedNodesIT::withoutReports);
         allWaysReachTheSameShard();
         mistakesAreRefused();
         aNodeThatHasLostItsDiskIsReplaced();
@@ -170,13 +170,14 @@ final class ShardedNodesIT {
     }
 
     private void aDrainedNodeKeepsNothing() throws Exception {
-        ShownOutput.check("shards.md", "shard drain", verb("shard", "drain", LAST), ShardedNodesIT::withoutReports);
+        ShownOutput.check(
+                "shards-operations.md", "shard drain", verb("shard", "drain", LAST), ShardedNodesIT::withoutReports);
 
         nodes.await("only main is left", () -> List.of("main")
                 .equals(List.of(nodes.data(LAST).getParent().toFile().list())));
         assertThat(get(LAST, "/metrics")).doesNotContain("group=\"accounts");
-        nodes.await("each shard has a quarter of 48 MiB", () -> verb("--group", SET.group(0), "status")
-                .contains("of 12.0 MiB"));
+        nodes.await("a shard may use most of the 64 MiB", () -> verb("--group", SET.group(0), "status")
+                .matches("(?s).* of 6[0-3][.][0-9] MiB.*"));
         verb("member", "remove", LAST);
         assertAllValues();
     }

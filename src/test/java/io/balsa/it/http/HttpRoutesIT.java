@@ -211,6 +211,7 @@ final class HttpRoutesIT {
         showMoment("listShards", "shards");
         showMoment("drainShards", "shards/drain", JSON, "-d '{\"members\":[\"node-4\"],\"dryRun\":true}'");
         showMoment("balanceShards", "shards/balance?wait=1m", POST);
+        showMoment("removeShards", "shards/remove", JSON, "-d '{\"set\":\"accounts\",\"dryRun\":true}'");
     }
 
     /** Records an answer in which only numbers differ between runs. */

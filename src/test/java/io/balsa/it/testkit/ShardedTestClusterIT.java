@@ -1,9 +1,12 @@
 package io.balsa.it.testkit;
 
+import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.Shards;
+import io.balsa.example.MovingWallets;
+import io.balsa.example.Wallets;
 import io.balsa.example.WorkQueue;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
@@ -14,6 +17,7 @@ import io.balsa.typed.TypedClient;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +75,35 @@ final class ShardedTestClusterIT {
             assertThatThrownBy(cluster::close)
                     .isInstanceOf(AssertionError.class)
                     .hasRootCauseMessage("boom");
+        }
+    }
+
+    @Test
+    void aTestAddsASetUpgradesItAndMovesATypedStateIntoIt() {
+        try (TestCluster cluster = TestCluster.of(MovingWallets::new).start()) {
+            TypedClient main = TypedClient.of(cluster.client());
+            TypedClient set = TypedClient.ofSet(cluster.client(), "wallets");
+            IntStream.rangeClosed(1, 10).forEach(cents -> join(main.submit(new Wallets.Deposit("w" + cents, cents))));
+            cluster.addShards("wallets", 2, Wallets::new);
+            cluster.nodes().forEach(node -> node.restart("wallets", MovingWallets::new));
+            cluster.awaitApplied();
+            join(set.submit(
+                    new MovingWallets.Adopt(new MovingWallets.Wallet("w1", 1)))); // as if a move had been killed
+
+            assertThat(MovingWallets.moveSome(main, set)).isTrue();
+
+            assertThat(MovingWallets.moveSome(main, set)).isFalse();
+            assertThat(join(set.readAll(new Wallets.Total())).stream().reduce(0L, Long::sum))
+                    .isEqualTo(55);
+            String shard = cluster.shardOf("wallets", "w7");
+            cluster.leader(shard).crash();
+            cluster.awaitApplied();
+            assertThat(cluster.leader(shard)
+                            .inspect(shard, MovingWallets.class, MovingWallets::state)
+                            .balances())
+                    .containsEntry("w7", 7L);
+            join(main.submit(new Wallets.Deposit("w7", 1)));
+            assertThatThrownBy(() -> MovingWallets.moveSome(main, set)).hasMessageContaining("written during the move");
         }
     }
 

@@ -53,6 +53,7 @@ final class DigestRoundsTest {
                         Optional.of(List.of()),
                         Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 

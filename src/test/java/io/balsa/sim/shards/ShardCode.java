@@ -3,6 +3,7 @@ package io.balsa.sim.shards;
 import io.balsa.machine.Digestible;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SchemaMachine;
+import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.version.MachineCodes;
 import io.balsa.model.ShardSet;
@@ -34,7 +35,12 @@ public enum ShardCode {
     /** Only the name of its class shows that it is another state machine. */
     OTHER_CLASS,
     /** It has the usual records, and builds another state from commands and snapshots. */
-    OTHER_STATE;
+    OTHER_STATE,
+    /** It says that it is the key-value store, whose size shows whether it is empty. */
+    KEY_VALUES;
+
+    /** By so much each command makes the state grow. */
+    public static final long COMMAND_BYTES = 100;
 
     boolean isSound() {
         return this != OTHER_RECORDS && this != OTHER_STATE && this != OTHER_CLASS;
@@ -59,13 +65,13 @@ public enum ShardCode {
 
             @Override
             public boolean isKeyValues() {
-                return false;
+                return ShardCode.this == KEY_VALUES;
             }
         };
     }
 
     /** Its commands are numbers, and its state is how many it has applied. */
-    private final class Counter implements SchemaMachine, Digestible {
+    private final class Counter implements SchemaMachine, Digestible, Sized {
         private final String group;
         private final ShardHistories histories;
         private int applied;
@@ -88,6 +94,16 @@ public enum ShardCode {
         @Override
         public byte[] query(byte[] query) {
             return query;
+        }
+
+        @Override
+        public long usedBytes() {
+            return applied * COMMAND_BYTES;
+        }
+
+        @Override
+        public boolean mayGrow(long session, byte[] command) {
+            return true;
         }
 
         @Override

@@ -34,6 +34,7 @@ final class ShardHistories {
 
     private final Map<String, LogEntry> newestConfigurations = new HashMap<>();
     private final Set<Long> deleted = new HashSet<>();
+    private boolean isRemoved;
 
     ShardHistories(BasicChecks checks, Function<NodeId, ShardedNode> nodes) {
         this.nodes = nodes;
@@ -70,7 +71,14 @@ final class ShardHistories {
         }
     }
 
+    void expectRemoval() {
+        isRemoved = true;
+    }
+
     void onDeleted(String group, long storageId) {
+        if (isRemoved) {
+            return;
+        }
         deleted.add(storageId);
         checkVoters(group);
     }

@@ -50,10 +50,15 @@ public final class ShardOperator {
     /** Asks once, and returns the answers that come soon. */
     public List<AdminReply> ask(String group, AdminQuestion question) {
         answers.clear();
-        AdminRequest request = AdminRequest.of(question, new Target(SimEnvironment.CLUSTER, group), ++requests, inbox);
-        cluster.nodes().forEach(node -> node.receive(request));
+        tell(group, question);
         cluster.load(STEP);
         return List.copyOf(answers);
+    }
+
+    /** Does {@link #ask} without letting time pass. */
+    public void tell(String group, AdminQuestion question) {
+        AdminRequest request = AdminRequest.of(question, new Target(SimEnvironment.CLUSTER, group), ++requests, inbox);
+        cluster.nodes().forEach(node -> node.receive(request));
     }
 
     public List<AdminReply> change(String group, AdminRequest.Members members) {

@@ -10,6 +10,7 @@ import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.sim.runtime.Violation;
 import io.balsa.sim.server.BasicChecks;
 import io.balsa.sim.server.SimEnvironment;
@@ -47,6 +48,7 @@ public final class ShardedCluster {
     private final Map<String, NodeId> served = new TreeMap<>();
 
     private int firstToCount;
+    private int refused;
     private ActorRef<ClientReply> client;
 
     private record Sent(String group, NodeId node) {}
@@ -149,6 +151,27 @@ public final class ShardedCluster {
         nodes.values().forEach(node -> submit(group, node, ShardHistories.POISON));
     }
 
+    /** Sends so many commands at once to a shard at every node. */
+    public void burst(String group, int count) {
+        nodes.values().forEach(node -> IntStream.range(0, count).forEach(any -> submit(group, node, sent.size())));
+    }
+
+    /** Returns the size of a shard's state. */
+    public long sizeOf(String group) {
+        return histories.of(group).size() * ShardCode.COMMAND_BYTES;
+    }
+
+    /** Returns how many commands were refused for the quota. */
+    public int refused() {
+        return refused;
+    }
+
+    /** From now on, a node may delete the folder of a voter. */
+    public void expectRemoval() {
+        histories.expectRemoval();
+        set.groups().stream().map(this::checksOf).forEach(GroupChecks::turnOff);
+    }
+
     public ShardSet set() {
         return set;
     }
@@ -166,7 +189,10 @@ public final class ShardedCluster {
     }
 
     private Behavior<ClientReply> onReply(ClientReply reply) {
-        if (reply instanceof ClientReply.Submitted) {
+        if (reply instanceof ClientReply.Submitted done
+                && RefusedCommand.in(done, 0).isPresent()) {
+            refused++;
+        } else if (reply instanceof ClientReply.Submitted) {
             Sent command = sent.get((int) reply.request());
             if (!histories.of(command.group()).contains(reply.request())) {
                 checks.report(new Violation("An acknowledged command is in its own shard", command.toString()));

@@ -33,6 +33,7 @@ import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.ForcedConfiguration;
 import io.balsa.trace.Trace;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -131,6 +132,18 @@ public final class ShardedNode {
         peers.put(peer, SimEnvironment.address(NodeId.of("elsewhere")));
         settings = SimSettings.usual(Tuning.ORDINARY).of(id(), Configuration.of(peers));
         return this;
+    }
+
+    /** Gives the next process a quota. */
+    public void limitTo(long quotaBytes) {
+        SimSettings usual = SimSettings.usual(Tuning.ORDINARY);
+        settings = new SimSettings(
+                        usual.tuning(),
+                        usual.timing(),
+                        usual.membership(),
+                        new Settings.Replica(quotaBytes, Duration.ZERO, false),
+                        usual.store())
+                .of(id(), settings.bootstrap());
     }
 
     /** Starts a process, unless one runs. */
@@ -239,7 +252,7 @@ public final class ShardedNode {
         ShardDisks disks = new Disks(own);
         Map<ShardSet, ShardMachine> machines = new HashMap<>();
         sets.forEach(set -> machines.put(set, code.of(set, histories)));
-        shards = new LocalShards(settings, new NodeShards(machines, zone), environment.runtime()::nanos);
+        shards = new LocalShards(settings, new NodeShards(machines, zone, false), environment.runtime()::nanos);
         Environment node = new Environment(
                 settings,
                 disks.open(settings.group()),

@@ -1,0 +1,173 @@
+package io.balsa.typed;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.threads.Waits;
+import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.Bookmarks;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** The events of one group for one reader. */
+final class GroupEvents<E> implements EventFeed<E> {
+
+    private final BalsaClient client;
+    private final ReaderRequests requests;
+    private final String reader;
+    private final Supplier<CompletionStage<Long>> register;
+    private final Decoder<E> decoder;
+    private final Confirmations confirmations;
+    private final AtomicLong reportedUnreadable = new AtomicLong();
+
+    /** Has the position after which this subscription begins. */
+    private CompletableFuture<Long> registered;
+
+    /** The stage of the last {@link #next}. Its events count as read only if it has completed with them. */
+    private CompletableFuture<List<Event<E>>> stage = CompletableFuture.completedFuture(List.of());
+
+    /** The position of the last event that was read before that stage; 0 before the first. */
+    private Bookmark read = new Bookmark(0, Bookmark.NO_SOURCE);
+
+    private boolean closed;
+
+    /** Makes an event from the name of its record, a blank, and the record. */
+    interface Decoder<E> {
+        E decode(byte[] event) throws IOException;
+    }
+
+    /** @param register adds the reader, and returns the position after which it goes on */
+    GroupEvents(BalsaClient client, String reader, Supplier<CompletionStage<Long>> register, Decoder<E> decoder) {
+        this.client = client;
+        this.requests = new ReaderRequests(client);
+        this.reader = reader;
+        this.register = register;
+        this.decoder = decoder;
+        this.confirmations = new Confirmations(client, position -> requests.confirm(reader, position));
+        this.registered = register.get().toCompletableFuture();
+    }
+
+    @Override
+    public CompletionStage<List<Event<E>>> next(Duration wait) {
+        long until = Polling.endOf(wait);
+        CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
+        Bookmark last = replaceStage(fresh);
+        registration().whenComplete((begin, failure) -> {
+            if (failure == null) {
+                ask(new Bookmark(Math.max(begin, last.position()), last.source()), until, fresh);
+            } else {
+                Throwable cause = Waits.causeOf(failure);
+                fresh.completeExceptionally(
+                        cause instanceof OutcomeUnknownException
+                                ? new UnavailableException(cause.getMessage())
+                                : cause);
+            }
+        });
+        return fresh;
+    }
+
+    private synchronized Bookmark replaceStage(CompletableFuture<List<Event<E>>> fresh) {
+        EventFeed.lastTaken(stage).ifPresent(last -> read = new Bookmark(last.position(), last.source()));
+        stage = fresh;
+        return read;
+    }
+
+    /** Completes when the cluster knows the reader. It tries again if the last attempt has failed. */
+    @Override
+    public synchronized CompletionStage<Long> registration() {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedException());
+        }
+        if (registered.isCompletedExceptionally()) {
+            registered = register.get().toCompletableFuture();
+        }
+        return registered;
+    }
+
+    /** Asks whether the open call of {@link #next} has events to return. */
+    CompletionStage<Boolean> hasNext() {
+        Bookmark last;
+        synchronized (this) {
+            last = read;
+        }
+        return registration()
+                .thenCompose(begin -> requests.read(
+                        reader, new Bookmark(Math.max(begin, last.position()), last.source()), Duration.ZERO))
+                .thenApply(events -> !events.isEmpty());
+    }
+
+    private void ask(Bookmark after, long until, CompletableFuture<List<Event<E>>> result) {
+        if (result.isDone()) {
+            return;
+        }
+        long askedAt = System.nanoTime();
+        long wait = Math.max(0, Math.min(until - askedAt, Polling.LONGEST_QUERY.toNanos()));
+        requests.read(reader, after, Duration.ofNanos(wait))
+                .thenApply(this::decode)
+                .whenComplete((events, failure) -> {
+                    if (failure != null && !Polling.mayPass(client, failure)) {
+                        result.completeExceptionally(Waits.causeOf(failure));
+                    } else if (failure == null && !events.isEmpty()) {
+                        result.complete(events);
+                    } else if (System.nanoTime() - until >= 0) {
+                        result.complete(List.of());
+                    } else {
+                        Polling.again(client, askedAt, () -> ask(after, until, result));
+                    }
+                });
+    }
+
+    /** Returns the events before one that cannot be read, and fails when that one is the first. */
+    private List<Event<E>> decode(List<Event<byte[]>> encoded) {
+        List<Event<E>> events = new ArrayList<>(encoded.size());
+        try {
+            for (Event<byte[]> one : encoded) {
+                events.add(one.with(decoder.decode(one.value())));
+            }
+        } catch (IOException e) {
+            if (events.isEmpty()) {
+                throw unreadable(encoded.get(0), e);
+            }
+        }
+        return List.copyOf(events);
+    }
+
+    private RefusedException unreadable(Event<byte[]> event, IOException why) {
+        if (reportedUnreadable.getAndSet(event.position()) != event.position()) {
+            requests.reportStuck(reader, event.position(), "it cannot read the record: " + TypedClient.firstLine(why));
+        }
+        return new RefusedException(
+                Refusal.FAILED_QUERY,
+                "the event at position " + event.position() + " cannot be read (" + TypedClient.firstLine(why)
+                        + "); give the reader the records that version " + event.version()
+                        + " of the machine emits. The event is kept");
+    }
+
+    @Override
+    public CompletionStage<Void> confirm(Bookmarks handled) {
+        return confirmations.add(handled.in(0).position());
+    }
+
+    @Override
+    public void close() {
+        CompletableFuture<List<Event<E>>> waiting;
+        synchronized (this) {
+            closed = true;
+            waiting = stage;
+        }
+        confirmations.close();
+        waiting.completeExceptionally(closedException());
+    }
+
+    static UnavailableException closedException() {
+        return new UnavailableException("the subscription is closed");
+    }
+}

@@ -1,0 +1,24 @@
+package io.balsa.typed;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks the component of a command or query that chooses its shard; see {@link TypedClient#ofSet}. Requests with equal
+ * keys go to the same shard, whatever their records are. The client of a single group ignores it.
+ *
+ * <pre>{@code
+ * record Deposit(@RoutingKey String account, long cents) implements Command<Long> {}
+ * }</pre>
+ *
+ * <p>The component is a {@code String}, {@code int}, {@code long}, {@code UUID} or enum. It may also be a record with
+ * one component, or with a routing key of its own. The shard is that of {@link io.balsa.client.Shards#of} for the
+ * key's text. Stored data stays where it is, so never move the annotation to another component.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.RECORD_COMPONENT)
+public @interface RoutingKey {}

@@ -1,0 +1,27 @@
+package io.balsa.protocol;
+
+import io.balsa.InternalApi;
+import io.balsa.model.Allotment.Resource;
+
+/** The part of its quotas that a node with shards has reserved for one group. */
+@InternalApi
+public record QuotaOffer(Room heap, Room disk) {
+    /**
+     * The offer for one quota, in bytes.
+     *
+     * @param used the size of the state on this node
+     * @param demand by how much a leader expects the state to grow soon; 0 on other servers
+     * @param offered the size that the node has reserved; 0 for no limit
+     * @param ceiling the size that it could offer if no other group grew; 0 for no limit
+     */
+    public record Room(long used, long demand, long offered, long ceiling) {
+        /** The offer of a node that never changes it. */
+        public static Room fixed(long limit) {
+            return new Room(0, 0, limit, limit);
+        }
+    }
+
+    public Room of(Resource resource) {
+        return resource.of(heap, disk);
+    }
+}

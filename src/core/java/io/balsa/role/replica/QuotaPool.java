@@ -1,0 +1,27 @@
+package io.balsa.role.replica;
+
+import io.balsa.InternalApi;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.QuotaOffer.Room;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** One quota of a node, which all its groups share. Their servers call it on their own threads. */
+@InternalApi
+public interface QuotaPool {
+    /**
+     * Returns what this node offers a group. Call it once in each round of greetings.
+     *
+     * @param inForce the limit in the group's log, which stays reserved whatever the offer is
+     */
+    Room offer(String group, long used, long demand, long inForce);
+
+    /** Gives the pool a way to read the size of a group between two rounds, on any thread. */
+    void watch(String group, LongSupplier used);
+
+    /** Whether the node has free room at this moment. */
+    boolean hasRoom();
+
+    /** Returns a cautious offer for a member that is silent; empty if the sizes of its groups are unknown. */
+    Optional<Room> standIn(NodeId member, String group);
+}
