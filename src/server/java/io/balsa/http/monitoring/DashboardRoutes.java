@@ -45,6 +45,8 @@ public final class DashboardRoutes {
             "keys.mjs",
             "sessions.mjs",
             "shards.mjs",
+            "readers.mjs",
+            "scopes.mjs",
             "text.mjs",
             "trace.mjs",
             "ring.mjs",

@@ -20,14 +20,15 @@ export function expiry({ ttlMs, endsWithSession }, { knowsExpiries }) {
  * Reads an entry with its whole value. A path cannot name a binary key, so this lists one entry after the bytes just
  * before the key.
  */
-export async function readWhole({ key, keyEncoding }, nodes) {
+export async function readWhole({ key, keyEncoding, scope }, nodes) {
   const before = [...bytes(key, keyEncoding)];
   const last = before.pop();
   if (last > 0) {
     before.push(last - 1, ...Array(MAX_KEY_BYTES - before.length - 1).fill(0xff));
   }
   const next = btoa(String.fromCharCode(...before)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  const { entries: [entry] } = await nodes.ask(withQuery('/api/v1/kv', { limit: 1, next }), { timeout: READ_MS });
+  const path = `${scope ? `/${scope}` : ''}/api/v1/kv`;
+  const { entries: [entry] } = await nodes.ask(withQuery(path, { limit: 1, next }), { timeout: READ_MS });
   if (entry?.key !== key || entry.keyEncoding !== keyEncoding) {
     throw new Error('The key is gone');
   }
@@ -68,8 +69,9 @@ function drawValue(entry, nodes) {
 
 export const KEYS = {
   name: 'keys', path: '/api/v1/kv', parameters: { maxValueBytes: LISTED_BYTES }, role: 'read', polls: true,
-  hasPrefix: true, field: 'entries', id: ({ key, keyEncoding }) => `${keyEncoding} ${key}`,
-  note: (page) => (page && !page.knowsExpiries ? 'Below format level 5 a cluster does not say when keys expire.' : ''),
+  hasPrefix: true, field: 'entries', id: ({ key, keyEncoding }) => `${keyEncoding} ${key}`, coversSets: true,
+  note: (page) => (page?.knowsExpiries === false
+    ? 'Below format level 5 a cluster does not say when keys expire.' : ''),
   columns: [
     { title: 'key', of: ({ key, keyEncoding }) => [key, keyEncoding], draw: (key) => [stored(...key)] },
     { title: 'value', of: (entry) => ({ ...entry, ttlMs: undefined }), draw: drawValue },

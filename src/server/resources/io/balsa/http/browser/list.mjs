@@ -1,9 +1,13 @@
 // Draws the page of keys, locks or sessions that a listing has read.
 
-import { arrange, byId, el, say } from './dom.mjs';
+import { arrange, byId, el, redraw, say } from './dom.mjs';
 import { Listing } from './listing.mjs';
+import { choices, covered, nameOf } from './scopes.mjs';
+import { drawReplicas, replicaMap } from './shards.mjs';
 import { timeOfDay } from './text.mjs';
 import { number } from './words.mjs';
+
+const PLACE = { title: 'in', of: ({ scope }) => nameOf(scope) };
 
 /**
  * Besides what a `Listing` needs, a subject has the `field` of the answer with its items, the `id` of an item, a `note`
@@ -24,11 +28,11 @@ export class ListView {
   }
 
   /** Shows the first page of a subject; nothing for no subject. */
-  open(subject, prefix) {
+  open(subject, prefix, scope = '') {
     this.listing?.forget();
     this.listing = subject ? new Listing(subject, this.nodes, this.told) : null;
     this.listing?.open(prefix);
-    Object.assign(this, { rows: new Map(), drawn: null });
+    Object.assign(this, { scope, rows: new Map(), drawn: null });
     byId('rows').replaceChildren();
     byId('whole').close();
     byId('list').hidden = !subject;
@@ -37,8 +41,24 @@ export class ListView {
       byId('search').hidden = !subject.hasPrefix;
       byId('refresh').hidden = subject.polls;
       say(byId('h-list'), subject.name);
-      byId('columns').replaceChildren(...subject.columns.map(({ title }) => el('th', { scope: 'col' }, title)));
     }
+  }
+
+  columns() {
+    return [...this.listing.subject.columns, ...(this.listing.scopes.length > 1 ? [PLACE] : [])];
+  }
+
+  /** Draws what only a cluster with shards has: the choice of the groups, and the map. */
+  drawShards(status) {
+    const { subject, page } = this.listing;
+    const all = choices(subject, status);
+    byId('scopes').hidden = all.length === 0;
+    redraw(byId('scope'), all, ([value, label]) => el('option', { value }, label));
+    if (byId('scope').value !== this.scope) {
+      byId('scope').value = this.scope;
+    }
+    byId('map').hidden = !page?.shards;
+    redraw(byId('hosts'), page?.shards ? replicaMap(page, status?.nodes.map(({ id }) => id) ?? []) : [], drawReplicas);
   }
 
   /**
@@ -46,6 +66,9 @@ export class ListView {
    */
   draw(obstacle, picture) {
     const { listing } = this;
+    listing.cover(covered(listing.subject, this.scope, picture.status));
+    this.drawShards(picture.status);
+    redraw(byId('columns'), this.columns().map(({ title }) => title), (title) => el('th', { scope: 'col' }, title));
     if (!obstacle) {
       listing.keepUp(Date.now());
     }
@@ -62,15 +85,17 @@ export class ListView {
     byId('next').setAttribute('aria-disabled', String(!page?.next));
     if (this.drawn !== page) {
       this.drawn = page;
-      this.rows = new Map(items.map((item) => [subject.id(item), this.row(item)]));
+      this.rows = new Map(items.map((item) => [`${item.scope} ${subject.id(item)}`, this.row(item)]));
       arrange(byId('rows'), [...this.rows.values()].map(({ element }) => element));
     }
   }
 
   found(count) {
-    const { subject, page, cursors, prefix } = this.listing;
+    const { subject, page, cursors, prefix, scopes } = this.listing;
     if (count === 0) {
-      return `There are no ${cursors.length ? 'more ' : ''}${subject.name}${prefix ? ' with this prefix' : ''}.`;
+      const where = scopes.length === 1 && scopes[0] ? ` in ${nameOf(scopes[0])}` : '';
+      const which = `${cursors.length ? 'more ' : ''}${subject.name}${prefix ? ' with this prefix' : ''}`;
+      return `There are no ${which}${where}.`;
     }
     return `Page ${number(cursors.length + 1)}: ${count} ${count === 1 ? subject.name.slice(0, -1) : subject.name}${
       page.next ? ', and more follow' : ''}.`;
@@ -79,12 +104,12 @@ export class ListView {
   /** Changes only the cells whose data has changed, so that the focus and selected text stay. */
   row(item) {
     const { subject, page } = this.listing;
-    const row = this.rows.get(subject.id(item)) ?? {
-      element: el('tr', {}, ...subject.columns.map(({ title }, i) =>
+    const row = this.rows.get(`${item.scope} ${subject.id(item)}`) ?? {
+      element: el('tr', {}, ...this.columns().map(({ title }, i) =>
         (i === 0 ? el('th', { scope: 'row' }) : el('td', { 'data-label': title })))),
       drawn: [],
     };
-    subject.columns.forEach(({ of, draw }, i) => {
+    this.columns().forEach(({ of, draw }, i) => {
       const data = of(item, page);
       if (row.drawn[i] !== JSON.stringify(data)) {
         row.drawn[i] = JSON.stringify(data);

@@ -17,7 +17,7 @@ export class Listing {
    * @param told is called when an answer has arrived
    */
   constructor(subject, nodes, told) {
-    Object.assign(this, { subject, nodes, told, request: null });
+    Object.assign(this, { subject, nodes, told, request: null, scopes: [''] });
     this.open('');
   }
 
@@ -25,6 +25,14 @@ export class Listing {
   open(prefix) {
     Object.assign(this, { prefix, cursors: [] });
     this.forget();
+  }
+
+  /** Goes to the first page if these are other scopes than before. */
+  cover(scopes) {
+    if (String(scopes) !== String(this.scopes)) {
+      this.scopes = scopes;
+      this.open(this.prefix);
+    }
   }
 
   forward() {
@@ -61,11 +69,31 @@ export class Listing {
     }
   }
 
+  ask(scope, next, signal) {
+    const { path, parameters, isWhole } = this.subject;
+    const query = isWhole ? {} : { ...parameters, prefix: this.prefix, limit: ROWS, next };
+    return this.nodes.ask(withQuery(scope ? `/${scope}${path}` : path, query), { signal, timeout: READ_MS });
+  }
+
+  /** Fills a page from the scopes in turn. It passes over one whose state machine cannot have such items. */
+  async askInTurn(signal) {
+    const { subject: { field }, scopes } = this;
+    let page = { [field]: [], next: this.cursors.at(-1) ?? { at: 0 } };
+    while (page.next && page[field].length < ROWS) {
+      const { at, token } = page.next;
+      const part = await this.ask(scopes[at], token, signal).catch((failure) =>
+        (failure.code === 'other-machine' && scopes.length > 1 ? { [field]: [] } : Promise.reject(failure)));
+      const items = [...page[field], ...part[field].map((item) => ({ ...item, scope: scopes[at] }))];
+      const next = part.next ? { at, token: part.next } : at + 1 < scopes.length && { at: at + 1 };
+      page = { ...page, ...part, [field]: items, next };
+    }
+    return page;
+  }
+
   async read(signal) {
-    const { path, parameters } = this.subject;
-    const url = withQuery(path, { ...parameters, prefix: this.prefix, limit: ROWS, next: this.cursors.at(-1) });
     try {
-      return { page: await this.nodes.ask(url, { signal, timeout: READ_MS }), readAt: Date.now(), failure: null };
+      const page = await (this.scopes[0] ? this.askInTurn(signal) : this.ask('', this.cursors.at(-1), signal));
+      return { page, readAt: Date.now(), failure: null };
     } catch (failure) {
       return isDenied(failure) ? { failure, page: null } : { failure };
     }

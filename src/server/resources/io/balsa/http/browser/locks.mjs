@@ -34,7 +34,7 @@ export function drawLocks({ list, more }) {
 
 export const LOCKS = {
   name: 'locks', path: '/api/v1/locks', role: 'read', polls: true, hasPrefix: true, field: 'locks',
-  id: ({ name }) => name, note: () => '',
+  id: ({ name }) => name, note: () => '', coversSets: true,
   columns: TITLES.map((title, i) =>
     ({ title, of: (lock) => texts(lock)[i], draw: (text) => [i === 0 ? stored(text) : text] })),
 };

@@ -21,7 +21,8 @@ function drawHoldings({ holdings, holdingCount }) {
 
 function note(page, picture) {
   const count = reporter(picture.status)?.sessions;
-  return count === undefined ? '' : `Open now: ${number(count)}.`;
+  const where = picture.status?.sets ? ` in ${picture.status.group}` : '';
+  return count === undefined ? '' : `Open now${where}: ${number(count)}.`;
 }
 
 export const SESSIONS = {

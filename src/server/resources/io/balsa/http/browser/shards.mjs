@@ -1,6 +1,7 @@
-// The list of shards. The page links to it only in a cluster that has some.
+// The list of shards, and their map. The page links to it only in a cluster that has some.
 
-import { number } from './words.mjs';
+import { el } from './dom.mjs';
+import { size } from './text.mjs';
 
 const names = (nodes) => nodes.join(', ');
 
@@ -8,16 +9,54 @@ function note(page) {
   return page?.drained.length ? `Drained: ${names(page.drained)}.` : '';
 }
 
+function usage({ group, leader, usedBytes }, { quotas = [] }) {
+  const quota = quotas.find((one) => one.group === group);
+  return leader ? `${size(usedBytes)}${quota ? ` of ${size(quota.quotaBytes)}` : ''}` : '';
+}
+
+function drawLinks(group) {
+  return ['keys', 'locks', 'readers'].flatMap((list) =>
+    [el('a', { href: `#/${list}?in=groups/${group}`, 'aria-label': `${list} of ${group}` }, list), ' ']);
+}
+
+function roleOn(node, { leader, nodes, wanted, missing }) {
+  if (leader === node) {
+    return 'leads';
+  }
+  if (!nodes.includes(node)) {
+    return wanted.includes(node) ? 'arrives' : '';
+  }
+  return !leader || missing.includes(node) ? 'missing' : 'follows';
+}
+
+/** Returns a row for each node in each set, with the node's role in each shard of that set. */
+export function replicaMap({ shards }, members) {
+  const setOf = ({ group }) => group.replace(/-\d+$/, '');
+  const nodes = [...new Set([...members, ...shards.flatMap((shard) => [...shard.nodes, ...shard.wanted])])].sort();
+  return [...new Set(shards.map(setOf))].flatMap((set) => nodes.map((node) =>
+    ({ set, node, roles: shards.filter((shard) => setOf(shard) === set).map((shard) => roleOn(node, shard)) })));
+}
+
+export function drawReplicas({ set, node, roles }) {
+  const count = (...some) => roles.filter((role) => some.includes(role)).length;
+  return el('li', {},
+    el('span', {}, el('b', {}, node),
+      ` has ${count('leads', 'follows', 'missing')} of ${set}, leads ${count('leads')}`),
+    el('span', { class: 'replicas', 'aria-hidden': 'true' }, ...roles.map((role, i) =>
+      el('span', { class: role, title: role && `${set}-${i}: ${role}` }, role && String(i)))));
+}
+
 export const SHARDS = {
   name: 'shards', path: '/api/v1/shards', role: 'read', polls: true, hasPrefix: false, field: 'shards',
-  id: ({ group }) => group, note, needsNoLeader: true,
+  id: ({ group }) => group, note, needsNoLeader: true, coversCluster: true,
   columns: [
     { title: 'shard', of: ({ group }) => group },
     { title: 'leader', of: ({ leader }) => leader ?? 'none' },
     { title: 'nodes', of: ({ nodes }) => names(nodes) },
     { title: 'missing', of: ({ missing }) => names(missing) },
-    { title: 'bytes', of: ({ leader, usedBytes }) => (leader ? number(usedBytes) : '') },
+    { title: 'size and quota', of: usage },
     { title: 'move', of: ({ state, wanted }) => (state === 'settled' ? '' : `${state}: to ${names(wanted)}`) },
     { title: 'alarms', of: ({ alarms }) => names(alarms) },
+    { title: 'lists', of: ({ group }) => group, draw: drawLinks },
   ],
 };

@@ -5,20 +5,24 @@ import { byId, el, redraw } from './dom.mjs';
 import { KEYS } from './keys.mjs';
 import { LOCKS } from './locks.mjs';
 import { withQuery } from './nodes.mjs';
+import { READERS } from './readers.mjs';
+import { isScope } from './scopes.mjs';
 import { SESSIONS } from './sessions.mjs';
 import { SHARDS } from './shards.mjs';
 
 const TYPING_MS = 250;
 
-/** Returns the subject that an address lists, which the overview lacks, and the prefix. */
+/** Returns the subject that an address lists, which the overview lacks, the prefix, and the scope if it has one. */
 export function place(hash) {
   const [, name, query] = /^#\/(\w+)(?:\?(.*))?$/.exec(hash) ?? [];
-  const subject = [KEYS, LOCKS, SESSIONS, SHARDS].find((one) => one.name === name);
-  return { subject, prefix: subject?.hasPrefix ? new URLSearchParams(query).get('prefix') ?? '' : '' };
+  const subject = [KEYS, LOCKS, SESSIONS, READERS, SHARDS].find((one) => one.name === name);
+  const parameters = new URLSearchParams(query);
+  const scope = isScope(parameters.get('in')) && !subject?.coversCluster ? { scope: parameters.get('in') } : {};
+  return { subject, prefix: subject?.hasPrefix ? parameters.get('prefix') ?? '' : '', ...scope };
 }
 
-export function hashOf({ subject, prefix }) {
-  return subject ? withQuery(`#/${subject.name}`, { prefix }).replaceAll('%2F', '/') : '#/';
+export function hashOf({ subject, prefix, scope }) {
+  return subject ? withQuery(`#/${subject.name}`, { prefix, in: scope }).replaceAll('%2F', '/') : '#/';
 }
 
 export class Views {
@@ -28,6 +32,10 @@ export class Views {
     byId('prefix').addEventListener('input', () => {
       clearTimeout(this.typing);
       this.typing = setTimeout(() => this.search(), TYPING_MS);
+    });
+    byId('scope').addEventListener('change', () => {
+      this.place = { ...this.place, scope: byId('scope').value };
+      this.search();
     });
     byId('search').addEventListener('submit', (event) => {
       event.preventDefault();
@@ -49,7 +57,7 @@ export class Views {
   show(next) {
     clearTimeout(this.typing);
     this.place = next;
-    this.list.open(next.subject, next.prefix);
+    this.list.open(next.subject, next.prefix, next.scope);
     document.title = next.subject ? `Balsa: ${next.subject.name}` : 'Balsa';
     byId('views').querySelectorAll('a').forEach((link) =>
       link.setAttribute('aria-current', place(link.hash).subject === next.subject ? 'page' : 'false'));
@@ -62,6 +70,7 @@ export class Views {
     const others = [...nodes.addresses].filter(([id, address]) => address !== nodes.home && picture.nodes.has(id))
       .map(([id, address]) => [id, nodes.locate(address, path), picture.nodes.get(id).up === false]);
     byId('to-shards').hidden = !picture.status?.shards;
+    byId('to-readers').hidden = !picture.status?.shards;
     byId('others').hidden = others.length === 0;
     redraw(byId('links'), others, ([id, href, down]) =>
       el('li', {}, el('a', { href }, id), down ? ' (does not answer)' : null));

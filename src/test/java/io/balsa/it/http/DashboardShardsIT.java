@@ -2,6 +2,8 @@ package io.balsa.it.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.coordination.Coordination;
+import io.balsa.example.Wallets;
 import io.balsa.it.fixture.Browser;
 import io.balsa.it.fixture.Group;
 import io.balsa.it.fixture.Nodes;
@@ -26,6 +28,35 @@ final class DashboardShardsIT {
             Waiting.await("each shard has a row with its leader", () -> Group.SET.groups().stream()
                     .allMatch(group -> browser.text("rows").contains(group + "node-")));
             assertThat(browser.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void theListsAndTheMapCoverFortyEightShards(@TempDir Path folder) throws Exception {
+        Map<String, Object> set =
+                Map.of("raft.shards.wallets.count", 48, "raft.shards.wallets.state-machine", Wallets.class.getName());
+        try (Browser browser = Browser.open();
+                Nodes nodes = Nodes.started(folder, 1, set);
+                Coordination locks = Coordination.ofSet(nodes.raft(1), "wallets")) {
+            Waiting.served(() -> locks.lock("door").tryAcquireAsync());
+            Waiting.await(
+                    "a reader is added",
+                    () -> nodes.put(1, "/sets/wallets/api/v1/readers/report", "")
+                                    .status()
+                            == 200);
+            nodes.put(1, "/api/v1/kv/colour", "red");
+            for (String[] view : new String[][] {
+                {"locks", "rows", "door"},
+                {"keys", "rows", "colour"},
+                {"readers?in=groups/wallets-47", "rows", "report"},
+                {"shards", "hosts", "has 48 of wallets, leads 48"}
+            }) {
+                browser.go(nodes.url(1) + "/#/" + view[0]);
+                Waiting.await(view[0] + " shows " + view[2], () -> browser.text(view[1])
+                        .contains(view[2]));
+                assertThat(browser.cutOff()).isEmpty();
+            }
+            browser.picture("48-shards");
         }
     }
 }

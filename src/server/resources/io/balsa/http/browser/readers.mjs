@@ -1,0 +1,15 @@
+// The list of the readers of events, and how far each is behind.
+
+import { duration } from './text.mjs';
+import { number } from './words.mjs';
+
+export const READERS = {
+  name: 'readers', path: '/api/v1/readers', role: 'read', polls: true, hasPrefix: false, field: 'readers',
+  id: ({ name }) => name, coversSets: true, isWhole: true,
+  note: () => 'The readers of the state machines in raft.machines are not listed here.',
+  columns: [
+    { title: 'reader', of: ({ name }) => name },
+    { title: 'events behind', of: ({ behind }) => number(behind) },
+    { title: 'lag', of: ({ behind, lagMs }) => (behind ? duration(lagMs) : '–') },
+  ],
+};
