@@ -23,8 +23,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** The verbs for sessions. A command in a session is applied once, however often it is sent. */
 @Command(
@@ -94,10 +96,14 @@ final class SessionVerbs {
     @Command(name = "close", description = "Ends sessions, releases what they hold, and discards their stored replies.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Close extends Verb {
-        @Parameters(index = "0", paramLabel = "SESSION", description = "An id from session open or session list.")
+        @Parameters(
+                index = "0",
+                paramLabel = "SESSION",
+                converter = SessionTexts.class,
+                description = "An id from session open or session list.")
         private String first;
 
-        @Parameters(index = "1..*", paramLabel = "MORE", description = "Further ids.")
+        @Parameters(index = "1..*", paramLabel = "MORE", converter = SessionTexts.class, description = "Further ids.")
         private List<String> more = new ArrayList<>();
 
         @Override
@@ -115,6 +121,17 @@ final class SessionVerbs {
                         await(client.groups().changeEach((number, shard) -> shard.closeSession(ids.get(number)))));
             }
             client.print(Answer.of(Map.of("ok", true), "OK"));
+        }
+    }
+
+    /** Accepts a number, or the numbers of a {@link SetSession}. */
+    static final class SessionTexts implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (!text.matches("[-+]?[0-9][0-9.]*")) {
+                throw new TypeConversionException("'" + text + "' is not a whole number");
+            }
+            return text;
         }
     }
 
@@ -143,6 +160,7 @@ final class SessionVerbs {
                     names = "--session",
                     required = true,
                     paramLabel = "ID",
+                    converter = SessionTexts.class,
                     description = "A session that session open has opened.")
             private String session;
 
