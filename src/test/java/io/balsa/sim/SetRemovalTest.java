@@ -66,6 +66,11 @@ final class SetRemovalTest {
             settle();
         }
 
+        int entries = cluster.checkedCommits(SimEnvironment.GROUP);
+        settle();
+        assertThat(cluster.checkedCommits(SimEnvironment.GROUP))
+                .as("the leader proposes no layout")
+                .isEqualTo(entries);
         assertThat(cluster.nodes()).allSatisfy(node -> {
             assertThat(node.failure()).isEmpty();
             assertThat(node.storedShards()).isEmpty();
