@@ -6,6 +6,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.shard.ShardPlanner.Obstacle;
 import java.util.List;
@@ -65,10 +66,12 @@ record SetRemoval(ShardMap map, NodeShards declared, AdminRequest.RemoveShards r
         return new AdminReply.ShardList(request.request(), shards, List.of(), !layout.isEmpty());
     }
 
-    /** Only the key-value store is known to count all its data. */
+    /** Only the key-value store is known to count all its data, and no named state machine beside it. */
     private Optional<String> dataIn(ShardSet set) {
-        if (!declared.machines().containsKey(set)
-                || !declared.machines().get(set).isKeyValues()) {
+        ShardMachine machine = declared.machines().get(set);
+        if (machine == null
+                || !machine.isKeyValues()
+                || !machine.described().code().machines().stream().allMatch(Digests.MAIN::equals)) {
             return Optional.of("the state machine of " + set.name() + " may hold data");
         }
         return set.groups().stream().flatMap(group -> dataIn(group).stream()).findFirst();
