@@ -34,6 +34,8 @@ import io.balsa.client.delivery.SingleRequest;
 import io.balsa.client.link.ActorEndpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.protocol.Client;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.threads.QueuedLogger;
@@ -88,6 +90,10 @@ final class ClientActor {
         this.spawnShardClients = () -> spawnShardClients(context, setup);
         this.dispatcher = new RequestDispatcher(
                 endpoints, new InFlightRequests(setup.numbers()), setup.settings(), requestQueue::release);
+        if (setup.dialer().hasConnections()) {
+            ArteryLink.watchConnections(
+                    context.messageAdapter(Local.ConnectionClosed.class, RaftClient.ConnectionClosed::new), context);
+        }
     }
 
     /** Sends the calls that are in the queue already, and lets later ones wake the client. */
@@ -128,6 +134,7 @@ final class ClientActor {
                 .onMessage(ListServers.class, this::onListServers)
                 .onMessage(LearnMembers.class, this::onLearnMembers)
                 .onMessage(OfSubscription.class, this::onSubscriptionEvent)
+                .onMessage(RaftClient.ConnectionClosed.class, this::onConnectionClosed)
                 .onMessage(RaftClient.OpenShard.class, this::toShardClients)
                 .onMessage(RaftClient.ToShard.class, this::toShardClients)
                 .onSignal(PostStop.class, this::onStop);
@@ -273,6 +280,13 @@ final class ClientActor {
     private Behavior<Command> onLearnMembers(LearnMembers request) {
         adminRequests.learnMembers();
         return Behaviors.same();
+    }
+
+    private Behavior<Command> onConnectionClosed(RaftClient.ConnectionClosed closed) {
+        if (dispatcher.onConnectionClosed(closed.event()::concerns)) {
+            shardClients.ifPresent(child -> child.tell(closed));
+        }
+        return sendPending();
     }
 
     private Behavior<Command> toShardClients(Command request) {

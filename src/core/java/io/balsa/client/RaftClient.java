@@ -13,6 +13,7 @@ import io.balsa.config.ClientSettings;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
@@ -172,6 +173,8 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     record Replied(ClientReply reply) implements Command {}
 
     record AdminReplied(AdminReply reply) implements Command {}
+
+    record ConnectionClosed(Local.ConnectionClosed event) implements Command {}
 
     record OfSubscription(ClientSubscriptions.Event event) implements Command {}
 

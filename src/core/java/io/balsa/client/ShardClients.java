@@ -50,6 +50,7 @@ final class ShardClients {
             return Behaviors.receive(RaftClient.Command.class)
                     .onMessage(RaftClient.OpenShard.class, clients::onOpen)
                     .onMessage(RaftClient.ToShard.class, clients::pass)
+                    .onMessage(RaftClient.ConnectionClosed.class, clients::passToAll)
                     .build();
         });
     }
@@ -71,6 +72,11 @@ final class ShardClients {
 
     private Behavior<RaftClient.Command> pass(RaftClient.ToShard message) {
         clients.get(message.queue()).tell(message.command());
+        return Behaviors.same();
+    }
+
+    private Behavior<RaftClient.Command> passToAll(RaftClient.Command message) {
+        clients.values().forEach(client -> client.tell(message));
         return Behaviors.same();
     }
 }

@@ -1,10 +1,12 @@
 package io.balsa.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
+import java.util.Optional;
 
 /** Invoked by the leader to replicate log entries (§5.3); also used as heartbeat (§5.2). */
 @InternalApi
@@ -18,9 +20,23 @@ public final class AppendEntries {
      * @param leaderCommit the leader's {@code commitIndex}
      * @param round the leader's newest confirmation round in this term. A follower that has not answered this round yet
      *     answers at once, without waiting for its disk (§8, ReadIndex; check-quorum).
+     * @param noLease true if no lease rests on this round, so that the follower need not promise to withhold its vote;
+     *     versions before 1.2.0 do not send it
      */
-    public record Request(Sender sender, long term, EntryId previous, byte[] block, long leaderCommit, long round)
+    public record Request(
+            Sender sender,
+            long term,
+            EntryId previous,
+            byte[] block,
+            long leaderCommit,
+            long round,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> noLease)
             implements Rpc.Request {
+
+        /** A request that asks for the promise. */
+        public Request(Sender sender, long term, EntryId previous, byte[] block, long leaderCommit, long round) {
+            this(sender, term, previous, block, leaderCommit, round, Optional.empty());
+        }
 
         /**
          * Decodes the entries of the block and checks them.

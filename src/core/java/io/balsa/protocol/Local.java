@@ -3,6 +3,7 @@ package io.balsa.protocol;
 import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import io.balsa.model.SkipCause;
 import io.balsa.model.Snapshot;
@@ -158,6 +159,20 @@ public sealed interface Local extends RaftMessage {
      * soon as this server does not lead, which may be at once.
      */
     record Resign(ActorRef<Resigned> replyTo) implements Local {}
+
+    /**
+     * The connection on which another process sends has ended. The process may be dead, but proxies and firewalls
+     * reset connections too.
+     *
+     * @param process its address, such as {@code pekko://raft@127.0.0.1:7051}
+     */
+    record ConnectionClosed(String process) implements Local {
+
+        /** Whether the server at this address runs in that process. */
+        public boolean concerns(String server) {
+            return HostName.canonicalIn(server).startsWith(HostName.canonicalIn(process) + "/");
+        }
+    }
 
     /** This server does not lead. */
     record Resigned() {}

@@ -102,6 +102,11 @@ public record Environment(
         }
 
         @Override
+        public void watchConnections(ActorContext<RaftMessage> context) {
+            ArteryLink.watchConnections(context.getSelf().narrow(), context);
+        }
+
+        @Override
         public Link open(NodeId peer, String address, ActorContext<RaftMessage> context) {
             return AuthenticatedLink.of(
                     ArteryLink.to(address, context), peer, address, Adapter.toClassic(context.getSystem()));

@@ -11,6 +11,7 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.InstallSnapshot.State;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
@@ -100,6 +101,7 @@ final class Follower extends Role {
                 .onMessage(ClientRequest.Query.class, this::asksLeader, this::onQuery) // §8, thesis §6.4
                 .onMessage(Rpc.ReadIndex.Response.class, this::onReadIndex) // thesis §6.4
                 .onMessageEquals(Local.Tick.ELECTION, this::onElectionTimeout) // §5.2
+                .onMessage(Local.ConnectionClosed.class, stay(this::onConnectionClosed))
                 .onMessageEquals(Local.Tick.HEARTBEAT, () -> this)
                 .onMessage(Local.Fetched.class, this::ignore)
                 .onMessage(Rpc.Response.class, this::ignore);
@@ -222,7 +224,9 @@ final class Follower extends Role {
         }
         Invariant.check(leader.get().equals(from), "two leaders in one term: %s and %s", leader.get(), from);
         node.history().follow(request.sender().history());
-        node.renewVoterLease();
+        if (request instanceof AppendEntries.Request append && !append.noLease().orElse(false)) {
+            node.renewVoterLease();
+        }
         campaignTimer.onLeaderHeard(from);
     }
 
@@ -392,6 +396,20 @@ final class Follower extends Role {
     private Behavior<RaftMessage> onReadIndex(Rpc.ReadIndex.Response response) {
         reads.onReadIndex(response, leader);
         return this;
+    }
+
+    private void onConnectionClosed(Local.ConnectionClosed closed) {
+        leader.filter(known ->
+                        node.peers().addressOf(known).filter(closed::concerns).isPresent())
+                .ifPresent(campaignTimer::onConnectionClosed);
+    }
+
+    @Override
+    Behavior<RaftMessage> onPreVote(PreVote.Request request) {
+        if (!request.last().isAtLeastAsUpToDateAs(node.log().last())) {
+            campaignTimer.onCandidateBehind();
+        }
+        return super.onPreVote(request);
     }
 
     /** The election timer has fired (§5.2). */

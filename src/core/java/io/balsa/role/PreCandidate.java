@@ -29,6 +29,7 @@ final class PreCandidate extends Role {
 
     private final long proposedTerm;
     private final Votes votes;
+    private boolean asksAgainSoon;
 
     private PreCandidate(Server server) {
         super(server);
@@ -85,7 +86,8 @@ final class PreCandidate extends Role {
         if (votes.isWon()) {
             return goOn(server, () -> Candidate.campaign(server, "pre-votes " + votes, false));
         }
-        if (votes.isLost()) {
+        asksAgainSoon = asksAgainSoon || (!response.granted() && node.clock().armEarlyRetry());
+        if (votes.isLost() && !asksAgainSoon) {
             node.clock().armElectionAfterRefusal();
         }
         return this;

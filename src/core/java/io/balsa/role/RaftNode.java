@@ -74,6 +74,7 @@ public final class RaftNode {
     public static Behavior<RaftMessage> create(Environment environment, Hosting hosting) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             environment.links().requireSystem(environment.settings(), context);
+            environment.links().watchConnections(context);
             if (!environment.settings().storage().sync()) {
                 logger(context).warn(SYNC_OFF_WARNING, environment.settings().nodeId());
             }

@@ -106,6 +106,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(ClientRequest.Subscribe.class, stay(this::onSubscribe))
                 .onMessage(ClientRequest.class, request -> refuseClient(request, Reason.NOT_LEADER)) // §8
                 .onMessage(Local.Resign.class, this::onResign)
+                .onMessage(Local.ConnectionClosed.class, this::ignore)
                 .onMessage(Hello.class, this::onHello)
                 .onMessageEquals(Local.Tick.HELLO, this::onHelloTick)
                 .onSignal(ChildFailed.class, this::onChildFailed)
@@ -263,7 +264,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         node.peers().tell(to, message);
     }
 
-    private Behavior<RaftMessage> onPreVote(PreVote.Request request) {
+    Behavior<RaftMessage> onPreVote(PreVote.Request request) {
         boolean granted = request.term() > node.currentTerm()
                 && !hearsLeader()
                 && node.mayVote(false)

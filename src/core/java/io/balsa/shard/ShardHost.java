@@ -67,6 +67,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     public static Behavior<RaftMessage> create(GroupServers servers) {
         return Behaviors.setup(context -> {
             servers.node().links().requireSystem(servers.node().settings(), context);
+            servers.node().links().watchConnections(context);
             context.watch(RaftNode.largeMessageReceiver(context));
             return Behaviors.<Object>setup(own -> new ShardHost(own, servers)).narrow();
         });
@@ -81,6 +82,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .onMessage(Hello.class, hello -> route(hello.sender().group(), hello))
                 .onMessage(AdminRequest.class, request -> route(request.target().group(), request))
                 .onMessage(Local.Resign.class, this::onResign)
+                .onMessage(Local.ConnectionClosed.class, this::onConnectionClosed)
                 .onMessage(Assignment.class, this::supervise)
                 .onMessage(ShardMap.class, map -> map.committed() ? onCommitted(map) : this)
                 .onMessage(ShardSupervisor.Left.class, this::onLeft)
@@ -101,6 +103,14 @@ public final class ShardHost extends AbstractBehavior<Object> {
             main.tell(message);
         } else {
             new AbsentShard(servers.shards(), group).answer(message);
+        }
+        return this;
+    }
+
+    private Behavior<Object> onConnectionClosed(Local.ConnectionClosed closed) {
+        main.tell(closed);
+        if (servers.shards().map().members().values().stream().anyMatch(closed::concerns)) {
+            running.values().forEach(server -> server.tell(closed));
         }
         return this;
     }

@@ -118,6 +118,11 @@ final class FrameReader {
         return stream == CONTROL;
     }
 
+    /** Returns whether the connection carries small messages, such as heartbeats. Any thread may call it. */
+    boolean isOrdinary() {
+        return stream == LAST_ORDINARY;
+    }
+
     /** Returns the number of the stream; 0 before the greeting. Any thread may call it. */
     int stream() {
         return stream;

@@ -47,6 +47,10 @@ final class InboundConnection {
         return frames.stream();
     }
 
+    boolean isOrdinary() {
+        return frames.isOrdinary();
+    }
+
     boolean isControl() {
         return frames.isControl();
     }

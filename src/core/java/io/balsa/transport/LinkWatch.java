@@ -2,6 +2,7 @@ package io.balsa.transport;
 
 import io.balsa.platform.PekkoInternals;
 import io.balsa.platform.PekkoInternals.Peer;
+import io.balsa.protocol.Local;
 import io.balsa.tls.RateLimitedLogger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,6 +28,8 @@ import org.apache.pekko.io.TcpMessage;
  * Artery keeps for a process that has died, and the connections that others have abandoned. And it lifts a quarantine,
  * which would otherwise last until one of the two processes is restarted.
  *
+ * <p>It publishes {@link Local.ConnectionClosed} on the event stream, for servers and clients.
+ *
  * <p>It runs on the threads of the transport, so it is late whenever the reading of answers is.
  */
 final class LinkWatch extends UntypedAbstractActorWithTimers {
@@ -37,6 +40,9 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
 
     /** Abandoned connections are closed once in this many ticks, if they were silent since the last time. */
     private static final int SWEEP_EVERY = 60;
+
+    /** The end of a connection is published again after these pauses, because it may overtake the last messages. */
+    private static final List<Duration> REPETITIONS = List.of(Duration.ofMillis(30), Duration.ofMillis(150));
 
     private final PeerPort port;
     private final Associations associations;
@@ -53,6 +59,9 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
 
     /** This process has opened a connection. */
     record Dialled(ActorRef socket, InetSocketAddress to) {}
+
+    /** The connection for the small messages of the process with this id has ended. */
+    record Ended(long uid, int repetitions) {}
 
     /** The link to one process. */
     private static final class Link {
@@ -95,7 +104,7 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
                 Props.create(LinkWatch.class, port, associations).withDispatcher("pekko.actor.internal-dispatcher");
         ActorRef watch = system.systemActorOf(props, NAME);
         system.eventStream().subscribe(watch, PekkoInternals.quarantineEvent());
-        port.reportDialledTo(watch);
+        port.reportTo(watch);
     }
 
     @Override
@@ -109,6 +118,8 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
             onTick();
         } else if (message instanceof Dialled dialled) {
             onDialled(dialled);
+        } else if (message instanceof Ended ended) {
+            onEnded(ended);
         } else if (message instanceof NameCheck.LookedUp result) {
             names.end(result).forEach(this::close);
         } else if (message instanceof Terminated closed) {
@@ -121,6 +132,24 @@ final class LinkWatch extends UntypedAbstractActorWithTimers {
     private void onDialled(Dialled dialled) {
         sockets.put(getContext().watch(dialled.socket()), dialled.to());
         links.values().stream().filter(link -> link.endsAt(dialled.to())).forEach(link -> link.health.connected());
+    }
+
+    private void onEnded(Ended ended) {
+        if (port.isConnectedFrom(ended.uid())) {
+            return;
+        }
+        associations.all().stream()
+                .filter(association -> association.uid().equals(Optional.of(ended.uid())))
+                .map(association ->
+                        new Local.ConnectionClosed(association.remoteAddress().toString()))
+                .forEach(getContext().getSystem().eventStream()::publish);
+        if (ended.repetitions() < REPETITIONS.size()) {
+            getTimers()
+                    .startSingleTimer(
+                            ended,
+                            new Ended(ended.uid(), ended.repetitions() + 1),
+                            REPETITIONS.get(ended.repetitions()));
+        }
     }
 
     private void onTick() {

@@ -211,13 +211,13 @@ final class PeerPort implements Extension {
     }
 
     /** Names the {@link LinkWatch} of the actor system. */
-    void reportDialledTo(ActorRef watch) {
+    void reportTo(ActorRef watch) {
         linkWatch = Optional.of(watch);
     }
 
     /** Reports a connection that this process has opened. */
     void dialled(ActorRef socket, InetSocketAddress to) {
-        linkWatch.ifPresent(watch -> watch.tell(new LinkWatch.Dialled(socket, to), ActorRef.noSender()));
+        report(new LinkWatch.Dialled(socket, to));
     }
 
     /** Removes a connection that has ended. */
@@ -225,7 +225,20 @@ final class PeerPort implements Extension {
         InboundConnection ended = connections.remove(socket);
         if (ended != null) {
             kept.addAndGet(-ended.end());
+            ended.origin().stream()
+                    .filter(any -> ended.isOrdinary())
+                    .forEach(uid -> report(new LinkWatch.Ended(uid, 0)));
         }
+    }
+
+    /** Returns whether a process has an open connection for small messages. */
+    boolean isConnectedFrom(long uid) {
+        return connections.values().stream()
+                .anyMatch(open -> open.isOrdinary() && open.origin().equals(OptionalLong.of(uid)));
+    }
+
+    private void report(Object event) {
+        linkWatch.ifPresent(watch -> watch.tell(event, ActorRef.noSender()));
     }
 
     /** Closes a connection and logs the reason. */

@@ -68,7 +68,7 @@ final class ArchitectureTest {
             Map.entry("config.system", List.of("platform")),
             Map.entry("trace", List.of("protocol")),
             Map.entry("tls", List.of("protocol", "platform")),
-            Map.entry("transport", List.of("tls", "config.system", "platform")),
+            Map.entry("transport", List.of("tls", "protocol", "config.system", "platform")),
             Map.entry("measure", List.of()),
             Map.entry("monitor", List.of("config", "measure", "protocol", "trace")),
             Map.entry("threads", List.of()),

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /**
  * Sends requests to the leader, or another server, and repeats them until they are answered or their time is up.
@@ -154,6 +155,15 @@ public final class RequestDispatcher {
     /** Marks all open requests to be sent again, because their answers can no longer arrive. */
     public void connectionLost() {
         inFlight.select(pending -> true).forEach(PendingRequest::markUnsent);
+    }
+
+    /** Gives up the servers at these addresses until they answer again. Returns whether the client knows any. */
+    public boolean onConnectionClosed(Predicate<String> addresses) {
+        List<? extends Endpoint> gone = endpoints.all().stream()
+                .filter(endpoint -> addresses.test(endpoint.address()))
+                .toList();
+        gone.forEach(silenceCheck::giveUp);
+        return !gone.isEmpty();
     }
 
     /** Ends requests whose time is up, detects silent servers, and repeats lost requests. */

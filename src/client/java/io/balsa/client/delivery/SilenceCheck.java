@@ -59,10 +59,14 @@ final class SilenceCheck {
             boolean leads = endpoints.leader(now).equals(Optional.of(endpoint));
             (leads ? endpoints.all() : List.of(endpoint)).forEach(context::askWhoLeads);
         } else {
-            endpoint.fellSilent();
-            endpoints.forgetLeader(endpoint);
-            inFlight.select(pending -> pending.isWith(endpoint)).forEach(PendingRequest::markUnsent);
+            giveUp(endpoint);
         }
+    }
+
+    void giveUp(Endpoint endpoint) {
+        endpoint.fellSilent();
+        endpoints.forgetLeader(endpoint);
+        inFlight.select(pending -> pending.isWith(endpoint)).forEach(PendingRequest::markUnsent);
     }
 
     private OptionalLong lateSince(Endpoint endpoint) {

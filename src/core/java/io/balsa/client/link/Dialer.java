@@ -15,4 +15,9 @@ public interface Dialer {
     default Target target(Target configured) {
         return configured;
     }
+
+    /** Whether the links use connections, whose ends {@code ArteryLink#watchConnections} reports. */
+    default boolean hasConnections() {
+        return false;
+    }
 }

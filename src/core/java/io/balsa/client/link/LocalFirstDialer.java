@@ -52,4 +52,9 @@ public record LocalFirstDialer(
         boolean here = HostName.canonicalIn(address).equals(HostName.canonicalIn(settings.address()));
         return here ? new LocalLink(server) : ArteryLink.to(address, context);
     }
+
+    @Override
+    public boolean hasConnections() {
+        return true;
+    }
 }

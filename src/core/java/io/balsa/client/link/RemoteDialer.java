@@ -20,4 +20,9 @@ public final class RemoteDialer implements Dialer {
         PeerPortCheck.require(context.getSystem());
         return ArteryLink.to(address, context);
     }
+
+    @Override
+    public boolean hasConnections() {
+        return true;
+    }
 }

@@ -2,6 +2,7 @@ package io.balsa.protocol.link;
 
 import io.balsa.InternalApi;
 import io.balsa.model.HostName;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -40,6 +41,13 @@ public final class ArteryLink implements Link {
         return canonical.equals(address)
                 ? spelled(address, context).link()
                 : new HostSpellingLink(spelled(address, context), spelled(canonical, context));
+    }
+
+    /** Tells an actor from now on when the connection from another process has ended. */
+    public static void watchConnections(ActorRef<Local.ConnectionClosed> watcher, ActorContext<?> context) {
+        Adapter.toClassic(context.getSystem())
+                .eventStream()
+                .subscribe(Adapter.toClassic(watcher), Local.ConnectionClosed.class);
     }
 
     private static HostSpellingLink.Spelling spelled(String address, ActorContext<?> context) {

@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Watches the leader on behalf of a follower, and chooses the moment at which the follower begins to campaign. Safety
- * does not depend on this class. It makes elections early and rare, and lets the preferred server win them.
+ * Watches the leader on behalf of a follower, and chooses the moment at which the follower begins to campaign. It
+ * makes elections early and rare, and lets the preferred server win them. A candidate votes for itself, so that moment
+ * never comes while a promise binds the server.
  */
 @InternalApi
 public final class CampaignTimer {
@@ -22,6 +23,9 @@ public final class CampaignTimer {
     private int timeoutsInARow;
     private long leaderHeard;
 
+    /** Whether the leader's connection has ended since its last message. */
+    private boolean closed;
+
     public CampaignTimer(Node node) {
         this.node = node;
     }
@@ -32,7 +36,32 @@ public final class CampaignTimer {
         waitedAfterPause = false;
         deferredToPreferred = false;
         timeoutsInARow = 0;
+        closed = false;
         node.clock().armElection(isFirstInLine(leader));
+    }
+
+    /**
+     * The leader may be dead, so the first in line asks for pre-votes at once. If only this link has failed, the other
+     * voters still hear the leader, and refuse.
+     */
+    public void onConnectionClosed(NodeId leader) {
+        closed = true;
+        if (isFirstInLine(leader)) {
+            campaignEarly();
+        }
+    }
+
+    /** A candidate lacks entries of this server. If the leader's connection has ended, this server takes its turn. */
+    public void onCandidateBehind() {
+        if (closed && node.replica().priority() > 0) {
+            campaignEarly();
+        }
+    }
+
+    private void campaignEarly() {
+        deferredToPreferred = true;
+        waitedAfterPause = true;
+        node.clock().armEarlyElection(Duration.ZERO);
     }
 
     /** Publishes an event if this message of the leader comes late. Call it before {@link #onLeaderHeard}. */
@@ -46,13 +75,19 @@ public final class CampaignTimer {
     public boolean hears(NodeId leader) {
         // Only the leader's own delay counts, so that a slow follower does not hold up the election of a quick one.
         long delay = node.peers().majorityDelayOf(leader);
-        return node.clock()
-                .isWithin(ElectionTimeout.forDelay(node.clock().timing(), delay).min(), leaderHeard);
+        return !closed
+                && node.clock()
+                        .isWithin(
+                                ElectionTimeout.forDelay(node.clock().timing(), delay)
+                                        .min(),
+                                leaderHeard);
     }
 
     /** Describes for how long the leader has not been heard. */
     public String silenceOf(NodeId leader) {
-        return "silence of " + leader + " for " + node.clock().millisSince(leaderHeard) + " ms";
+        return closed
+                ? "the connection from " + leader + " has closed"
+                : "silence of " + leader + " for " + node.clock().millisSince(leaderHeard) + " ms";
     }
 
     /**
@@ -77,10 +112,15 @@ public final class CampaignTimer {
 
     /**
      * Returns true, and restarts the election timer, if this server should wait once more before it campaigns. There
-     * are two reasons. If the timer fired much too late, this process was paused, and the leader's messages may still
+     * are three reasons. A closed connection ends no promise.
+     * If the timer fired much too late, this process was paused, and the leader's messages may still
      * be in the mailbox. And if a voter with a higher priority is up, that voter gets the first chance.
      */
     public boolean waitsOnceMore(Optional<NodeId> leader) {
+        if (closed && !node.remainingPromise().isZero()) {
+            node.clock().armEarlyElection(node.remainingPromise());
+            return true;
+        }
         if (node.clock().isElectionLate() && !waitedAfterPause) {
             waitedAfterPause = true;
             node.clock().armElectionAfterPause();
@@ -95,19 +135,31 @@ public final class CampaignTimer {
     }
 
     /**
-     * Whether this server is to be the first to start an election when the leader fails: it is the next voter after the
-     * leader, in the order of their names, that is up, quick and may lead, as far as this server can tell.
+     * Whether this server is to be the first candidate when the leader fails. Of the voters that are up and may lead,
+     * that is the one with the highest priority; among equals, the next after the leader in the order of their names.
      */
     private boolean isFirstInLine(NodeId from) {
         Configuration configuration = node.configuration();
-        NodeId next = configuration.voterAfter(from).orElse(from);
-        for (int skipped = 0; skipped < configuration.voters().size(); skipped++) {
-            if (isQuick(next) && (next.equals(node.id()) || node.peers().mayLead(next))) {
-                return next.equals(node.id());
-            }
+        NodeId first = from;
+        int highest = 0;
+        NodeId next = from;
+        for (int left = configuration.voters().size(); left > 0; left--) {
             next = configuration.voterAfter(next).orElse(from);
+            int priority = next.equals(from) ? 0 : priorityOf(next);
+            first = priority > highest ? next : first;
+            highest = Math.max(highest, priority);
         }
-        return false;
+        return first.equals(node.id());
+    }
+
+    /** A slow voter has a long election timeout, so it counts only when the election does not wait for that. */
+    private int priorityOf(NodeId voter) {
+        if (!closed && !isQuick(voter)) {
+            return 0;
+        } else if (voter.equals(node.id())) {
+            return node.replica().priority();
+        }
+        return node.peers().mayLead(voter) ? node.peers().link(voter).priority() : 0;
     }
 
     private boolean isQuick(NodeId server) {

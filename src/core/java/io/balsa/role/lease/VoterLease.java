@@ -4,7 +4,7 @@ import io.balsa.InternalApi;
 import java.time.Duration;
 
 /**
- * The promise of a voter to the leader it has heard: to vote for no other server for {@code election-timeout.min}.
+ * The promise of a voter to a leader that asks for it: to vote for no other server for {@code election-timeout.min}.
  * Leader leases depend on it (thesis §6.4.1). It does not end when the role changes or a newer term begins.
  *
  * <p>A server that has just started may have made such a promise before. It keeps it for the same time, counted from
@@ -28,7 +28,7 @@ public final class VoterLease {
         this.heardAt = startedAt;
     }
 
-    /** The leader was heard. */
+    /** The leader has asked for the promise. */
     public void renew(long now) {
         heardAt = now;
     }
@@ -41,5 +41,10 @@ public final class VoterLease {
      */
     public boolean binds(long now, boolean transfer) {
         return now - (transfer ? startedAt : heardAt) < span;
+    }
+
+    /** Returns for how long the server must still vote for no server, not even for itself. */
+    public Duration remaining(long now) {
+        return Duration.ofNanos(Math.max(0, span - (now - heardAt)));
     }
 }

@@ -32,4 +32,7 @@ public interface Links {
      * @param members addresses by member
      */
     default void expect(SortedMap<NodeId, String> members, ActorContext<RaftMessage> context) {}
+
+    /** Lets this actor get {@link io.balsa.protocol.Local.ConnectionClosed} from now on. */
+    default void watchConnections(ActorContext<RaftMessage> context) {}
 }

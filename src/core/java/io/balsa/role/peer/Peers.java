@@ -166,6 +166,11 @@ public final class Peers {
         }
     }
 
+    /** The address at which a member is reached; empty for any other server. */
+    public Optional<String> addressOf(NodeId peer) {
+        return Optional.ofNullable(memberAddresses.of(peer));
+    }
+
     public MemberAddresses addresses() {
         return memberAddresses;
     }

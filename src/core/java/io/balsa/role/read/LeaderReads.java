@@ -1,5 +1,6 @@
 package io.balsa.role.read;
 
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.NodeId;
@@ -54,6 +55,9 @@ public final class LeaderReads {
 
     public void onQuery(QueryAwaitingIndex pendingQuery) {
         anyMayWaitForChange |= pendingQuery.query().waitMillis().isPresent();
+        if (pendingQuery.query().consistency() == Consistency.LEASE) {
+            replication.lease().use(node.clock().now());
+        }
         if (log.hasCommittedFirst() && isLeadershipRecentlyConfirmed(pendingQuery.query())) {
             pendingQuery.read(node.commitIndex());
         } else {

@@ -13,6 +13,7 @@ import io.balsa.protocol.LogRead;
 import io.balsa.role.lease.LeaderLease;
 import io.balsa.role.state.Node;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A leader's side of log replication (§5.3): decides which entries each follower is sent, and begins the rounds that
@@ -21,6 +22,7 @@ import java.time.Duration;
 @InternalApi
 public final class Replication {
     private static final byte[] NOTHING = {};
+    private static final Optional<Boolean> NO_LEASE = Optional.of(true);
 
     private final Node node;
     private final long term;
@@ -253,7 +255,8 @@ public final class Replication {
         node.peers()
                 .sendData(
                         follower,
-                        self -> new AppendEntries.Request(self, term, previous, block, node.commitIndex(), round),
+                        self -> new AppendEntries.Request(
+                                self, term, previous, block, node.commitIndex(), round, noLease()),
                         bulk);
         if (progress.inFlight() == 0) {
             progress.beginWaiting(node.clock().now());
@@ -275,6 +278,13 @@ public final class Replication {
         long index = Math.max(wanted, node.log().base().index());
         EntryId previous = node.log().idAt(index);
         long commit = Math.min(node.commitIndex(), index);
-        node.peers().tell(follower, self -> new AppendEntries.Request(self, term, previous, NOTHING, commit, round));
+        node.peers()
+                .tell(
+                        follower,
+                        self -> new AppendEntries.Request(self, term, previous, NOTHING, commit, round, noLease()));
+    }
+
+    private Optional<Boolean> noLease() {
+        return lease.needsPromises() ? Optional.empty() : NO_LEASE;
     }
 }

@@ -26,6 +26,7 @@ import io.balsa.role.time.Clock;
 import io.balsa.storage.HardState;
 import io.balsa.storage.Storage;
 import io.balsa.threads.ActorLog;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -247,6 +248,11 @@ public final class Node {
     /** Promises the current leader to vote for no other server for the minimum election timeout. */
     public void renewVoterLease() {
         voterLease.renew(clock.now());
+    }
+
+    /** Returns for how long that promise, or one from before the start, still binds this server. */
+    public Duration remainingPromise() {
+        return voterLease.remaining(clock.now());
     }
 
     /** The last answers to operators, which are repeated when a request comes again. */

@@ -5,6 +5,7 @@ import io.balsa.config.Settings.Timing;
 import io.balsa.protocol.Local.Tick;
 import io.balsa.protocol.RaftMessage;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -25,6 +26,9 @@ public final class Clock {
     /** The silence after a start doubles the timeout at most twice. */
     private static final int MOST_SILENCES = USUAL_ELECTIONS + 2;
 
+    /** The first pause before an early candidate asks again. It doubles until it reaches the election timeout. */
+    private static final Duration EARLY_RETRY = Duration.ofMillis(20);
+
     private final TimerScheduler<RaftMessage> timers;
     private final LongSupplier nanos;
     private final LongSupplier wallMillis;
@@ -40,6 +44,7 @@ public final class Clock {
     private int silences;
 
     private long electionDue;
+    private Optional<Duration> earlyRetry = Optional.empty();
 
     /** When the election timer was started, and the shortest timeout at that moment. */
     private long armedAt;
@@ -96,6 +101,7 @@ public final class Clock {
 
     /** This server takes part in an election, as a candidate or a voter. */
     public void countElection() {
+        earlyRetry = Optional.empty();
         electionsInARow = Math.min(Math.max(electionsInARow + 1, silences), USUAL_ELECTIONS + MOST_DOUBLINGS);
         yielded = false;
         adapt();
@@ -112,6 +118,7 @@ public final class Clock {
 
     /** This server has been elected, or has found the leader. */
     public void endElections() {
+        earlyRetry = Optional.empty();
         electionsInARow = 0;
         silences = 0;
         hasKnownLeader = true;
@@ -176,6 +183,23 @@ public final class Clock {
     public void armElectionAfterSlowStart() {
         Duration early = timing.electionMin().dividedBy(2);
         arm(between(timing.electionMin().minus(early), timing.electionMax().minus(early)));
+    }
+
+    /** Lets the election timer fire before its timeout, because the leader's connection has ended. */
+    public void armEarlyElection(Duration wait) {
+        earlyRetry = Optional.of(EARLY_RETRY);
+        arm(wait);
+    }
+
+    /**
+     * Lets an early candidate ask again soon, because a voter that has refused may be about to miss the leader too.
+     * Returns false if this is no early election, or has lasted for an election timeout.
+     */
+    public boolean armEarlyRetry() {
+        Optional<Duration> pause = earlyRetry.filter(next -> next.compareTo(timing.electionMin()) < 0);
+        pause.ifPresent(this::arm);
+        earlyRetry = pause.map(last -> last.multipliedBy(2));
+        return pause.isPresent();
     }
 
     /** Restarts the election timer with a short random timeout, after a majority refused the pre-vote. */
