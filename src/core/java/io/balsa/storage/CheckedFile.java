@@ -29,7 +29,11 @@ public record CheckedFile(String name, int magic) {
      * @throws FolderRefusedException when a newer version wrote it
      */
     public ByteBuffer read(Disk disk) throws IOException {
-        ByteBuffer in = disk.content(name);
+        return unwrap(disk.content(name));
+    }
+
+    /** Does {@link #read} for bytes that are in memory. */
+    ByteBuffer unwrap(ByteBuffer in) {
         if (in.remaining() < HEADER || in.getInt() != magic) {
             throw new CorruptionException(name, 0, "this is not a " + name);
         }
@@ -46,6 +50,11 @@ public record CheckedFile(String name, int magic) {
 
     /** Replaces the file atomically, and syncs it. */
     public void write(Disk disk, ByteBuffer content) throws IOException {
+        disk.replace(name, wrap(content));
+    }
+
+    /** Returns the content with its header. */
+    ByteBuffer wrap(ByteBuffer content) {
         ByteBuffer out = ByteBuffer.allocate(HEADER + content.remaining());
         out.putInt(magic)
                 .putInt(0)
@@ -53,10 +62,10 @@ public record CheckedFile(String name, int magic) {
                 .put(content)
                 .flip();
         out.putInt(4, checksum(out.slice(CHECKED_FROM, out.limit() - CHECKED_FROM)));
-        disk.replace(name, out);
+        return out;
     }
 
-    private static int checksum(ByteBuffer content) {
+    static int checksum(ByteBuffer content) {
         CRC32C crc = new CRC32C();
         crc.update(content);
         return (int) crc.getValue();

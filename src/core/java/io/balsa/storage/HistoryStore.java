@@ -10,6 +10,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Keeps in the file {@code history} which history the log belongs to, and how far it is known to be committed. Each
@@ -26,6 +27,9 @@ import java.util.List;
  * long   index of the committed entry
  * long   its term
  * </pre>
+ *
+ * <p>Replacing a file takes two syncs. So from format level 6 on, this part is padded with zeros to 8 KiB, and {@link
+ * CommitSlots} follow it, which take a newer committed entry with one sync.
  */
 @InternalApi
 public final class HistoryStore {
@@ -37,6 +41,11 @@ public final class HistoryStore {
     private static final int MAX_BYTES = 128 + 2 * Lineage.MAX_TERMS * 3 * Long.BYTES;
 
     private final Disk disk;
+    private boolean mayHaveSlots;
+
+    /** Present when this process has written the file with slots, and so knows what they hold on disk. */
+    private Optional<CommitSlots> slots = Optional.empty();
+
     private volatile Content current;
 
     /**
@@ -46,6 +55,10 @@ public final class HistoryStore {
      */
     public record Content(History history, Lineage followed, Lineage stale, EntryId committed) {
         static final Content BLANK = new Content(History.NONE, Lineage.NONE, Lineage.NONE, EntryId.NONE);
+
+        Content with(EntryId other) {
+            return new Content(history, followed, stale, other);
+        }
 
         /** Returns the nonce of a term, or {@link Lineage#NO_NONCE}. */
         public long nonceOf(long term) {
@@ -77,10 +90,25 @@ public final class HistoryStore {
             create(disk);
         }
         try {
-            return new HistoryStore(disk, decode(FORMAT.read(disk)));
+            HistoryStore store = new HistoryStore(disk, read(disk.content(FILE)));
+            store.follow(identity);
+            return store;
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
             throw new CorruptionException(FILE, CheckedFile.HEADER, "it has a valid checksum but no valid content");
         }
+    }
+
+    private static Content read(ByteBuffer file) {
+        if (file.limit() != CommitSlots.END) {
+            return decode(FORMAT.unwrap(file));
+        }
+        Content content = decode(FORMAT.unwrap(file.slice(0, CommitSlots.BEGIN)));
+        return content.with(CommitSlots.newest(file, content.committed()));
+    }
+
+    /** Uses the newest format that a durable identity allows. */
+    synchronized void follow(StorageIdentity identity) {
+        mayHaveSlots = identity.allowsCommitSlots();
     }
 
     public Content current() {
@@ -113,7 +141,7 @@ public final class HistoryStore {
     public synchronized void saveCommitted(EntryId entry) {
         try {
             if (entry.index() > current.committed().index()) {
-                write(new Content(current.history(), current.followed(), current.stale(), entry));
+                writeCommitted(entry);
             }
         } catch (StorageFullException savedWithTheNextEntry) {
             return;
@@ -129,13 +157,33 @@ public final class HistoryStore {
     synchronized void align(TermRanges log) {
         EntryId entry = current.committed();
         if (!log.covers(entry.index()) || log.termAt(entry.index()) != entry.term()) {
-            current = new Content(current.history(), current.followed(), current.stale(), EntryId.NONE);
+            current = current.with(EntryId.NONE);
+        }
+    }
+
+    private void writeCommitted(EntryId entry) throws IOException {
+        if (slots.isPresent()) {
+            slots.get().write(disk, FILE, entry);
+            current = current.with(entry);
+        } else {
+            write(current.with(entry));
         }
     }
 
     private void write(Content next) throws IOException {
-        FORMAT.write(disk, encode(next));
+        slots = Optional.empty();
+        if (mayHaveSlots) {
+            ByteBuffer content = padded(encode(next), CommitSlots.BEGIN - CheckedFile.HEADER);
+            disk.replace(FILE, padded(FORMAT.wrap(content), CommitSlots.END));
+            slots = Optional.of(new CommitSlots());
+        } else {
+            FORMAT.write(disk, encode(next));
+        }
         current = next;
+    }
+
+    private static ByteBuffer padded(ByteBuffer bytes, int size) {
+        return ByteBuffer.allocate(size).put(bytes).clear();
     }
 
     private static ByteBuffer encode(Content content) {

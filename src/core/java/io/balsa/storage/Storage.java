@@ -111,6 +111,7 @@ public final class Storage implements AutoCloseable {
         StorageIdentity updated = identity.withFormatLevel(formatLevel);
         if (!updated.equals(identity)) {
             identity = write(updated) ? updated : identity;
+            historyStore.follow(identity);
         }
     }
 

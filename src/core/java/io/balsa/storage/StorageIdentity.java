@@ -68,6 +68,11 @@ public record StorageIdentity(int formatVersion, String clusterId, String group,
         return formatVersion >= version(FormatLevel.FIFTH);
     }
 
+    /** Whether no version without {@link CommitSlots} can open the folder. */
+    boolean allowsCommitSlots() {
+        return formatVersion >= version(FormatLevel.SIXTH);
+    }
+
     void write(Disk disk) throws IOException {
         disk.replace(FILE, ByteBuffer.wrap(json().getBytes(StandardCharsets.UTF_8)));
     }

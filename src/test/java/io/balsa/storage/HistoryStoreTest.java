@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +98,57 @@ final class HistoryStoreTest {
 
             assertThatThrownBy(this::open).as("byte %s", at).isInstanceOf(CorruptionException.class);
         }
+    }
+
+    @Test
+    void fromFormatLevelSixOnACommitTakesOneSyncAndSurvivesAPowerCut() throws IOException {
+        Storage storage = withEntries(FormatLevel.SIXTH);
+        int before = syncs();
+
+        LongStream.rangeClosed(1, 3).forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
+
+        assertThat(syncs() - before).isEqualTo(3);
+        disk.crashPower(new SplittableRandom(1));
+        assertThat(reopened()).isEqualTo(new HistoryStore.Content(HISTORY, FOLLOWED, STALE, new EntryId(3, 3)));
+        assertThat(HexFormat.of().formatHex(disk.bytes(HistoryStore.FILE)))
+                .hasSize(2 * 16_384)
+                .matches(
+                        "48495354.{16376}00000000000000030000000000000003.{8}0{8152}00000000000000020000000000000003.{8}0+");
+    }
+
+    @Test
+    void aTornSlotLeavesTheCommitBefore() throws IOException {
+        try (Storage storage = withEntries(FormatLevel.SIXTH)) {
+            LongStream.rangeClosed(1, 3).forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
+        }
+        disk.flip(HistoryStore.FILE, CommitSlots.BEGIN + 6, 0);
+
+        assertThat(reopened().committed()).isEqualTo(new EntryId(2, 3));
+    }
+
+    @Test
+    void belowFormatLevelSixTheFileStaysReadableForOlderVersions() throws IOException {
+        try (Storage storage = withEntries(FormatLevel.FIFTH)) {
+            storage.historyStore().saveCommitted(FIRST);
+        }
+
+        assertThat(HexFormat.of().formatHex(disk.bytes(HistoryStore.FILE))).endsWith("00000001" + BYTES);
+    }
+
+    private int syncs() {
+        return disk.count(SimDisk.Operation.FORCE) + disk.count(SimDisk.Operation.FORCE_DIR);
+    }
+
+    private Storage withEntries(int formatLevel) throws IOException {
+        Storage storage = open();
+        storage.recordFormatLevel(formatLevel);
+        List<LogEntry> entries = LongStream.rangeClosed(1, 3)
+                .mapToObj(index -> new LogEntry(new EntryId(index, 3), 0, new Payload.NoOp()))
+                .toList();
+        storage.log().append(storage.log().epoch(), List.of(Entries.of(entries)));
+        storage.log().sync();
+        storage.historyStore().save(HISTORY, FOLLOWED, STALE);
+        return storage;
     }
 
     private void save(EntryId committed) {
