@@ -280,7 +280,8 @@ final class EntryCodec {
 
     private static boolean hasSetParts(Decisions decisions) {
         return decisions.allotment().isPresent()
-                || !decisions.sharding().removed().isEmpty();
+                || !decisions.sharding().removed().isEmpty()
+                || !ShardingCodec.laterLayouts(decisions.sharding()).isEmpty();
     }
 
     private static void writeSixthLevel(Decisions decisions, ByteBuffer out) {
@@ -288,6 +289,10 @@ final class EntryCodec {
         if (hasSetParts(decisions)) {
             ShardingCodec.writeList(decisions.allotment().stream().toList(), Allotment::write, out);
             ShardingCodec.writeList(decisions.sharding().removed(), ShardingCodec::writeRemoved, out);
+        }
+        List<ShardLayout> later = ShardingCodec.laterLayouts(decisions.sharding());
+        if (!later.isEmpty()) {
+            ShardingCodec.writeList(later, ShardingCodec::writeLayout, out);
         }
     }
 
@@ -311,6 +316,9 @@ final class EntryCodec {
         List<SkipCause> causes = readIfAny(SkipCause::read, in);
         Optional<Allotment> allotment = readIfAny(Allotment::read, in).stream().findFirst();
         sharding = sharding.removing(readIfAny(ShardingCodec::readRemoved, in));
+        for (ShardLayout later : readIfAny(ShardingCodec::readLayout, in)) {
+            sharding = sharding.placing(later);
+        }
         return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, sharding, causes, allotment);
     }
 

@@ -6,6 +6,7 @@ import io.balsa.InternalApi;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
@@ -19,7 +20,12 @@ import java.util.zip.CRC32C;
 @InternalApi
 public record ShardSet(String name, int count, int replicas) {
     /** The most shards of all sets of a cluster together. */
-    public static final int MAX_SHARDS = 100;
+    public static final int MAX_SHARDS = 256;
+
+    /** The same below format level 6. */
+    public static final int MAX_AT_FIFTH_LEVEL = 100;
+
+    private static final Pattern GROUP = Pattern.compile("[a-z][a-z0-9-]*-[12]?\\d{1,2}");
 
     /** @throws IllegalArgumentException when a value is out of its range */
     public ShardSet {
@@ -86,7 +92,12 @@ public record ShardSet(String name, int count, int replicas) {
 
     /** Whether a group has a name that a shard could have. */
     public static boolean mayBeShard(String group) {
-        return group.matches("[a-z][a-z0-9-]*-\\d{1,2}");
+        return GROUP.matcher(group).matches();
+    }
+
+    /** Whether the nodes and clients of 1.1.0 would fail on any message or entry in which they find this set. */
+    public boolean needsSixthLevel() {
+        return count > MAX_AT_FIFTH_LEVEL;
     }
 
     /** Returns the names of all groups, in the order of the shards. */

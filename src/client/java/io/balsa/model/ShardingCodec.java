@@ -17,7 +17,7 @@ final class ShardingCodec {
 
     /** An upper bound of the encoded size. */
     static int bound(Sharding sharding) {
-        int bound = 2 * NUMBER
+        int bound = 3 * NUMBER
                 + bound(sharding.drained())
                 + sharding.order().map(order -> bound(order.nodes())).orElse(0);
         for (RemovedSet removed : sharding.removed()) {
@@ -45,11 +45,27 @@ final class ShardingCodec {
                         .sum();
     }
 
-    /** Leaves out the removed sets, which follow all that format level 5 has. */
+    /** Leaves out the removed sets and the {@link #laterLayouts}, which follow all that format level 5 has. */
     static void write(Sharding sharding, ByteBuffer out) {
-        writeList(sharding.layouts(), ShardingCodec::writeLayout, out);
+        writeList(
+                sharding.layouts().stream()
+                        .takeWhile(ShardingCodec::isOfFifthLevel)
+                        .toList(),
+                ShardingCodec::writeLayout,
+                out);
         writeList(sharding.drained(), ShardingCodec::writeNode, out);
         writeList(sharding.order().stream().toList(), ShardingCodec::writeOrder, out);
+    }
+
+    /** Returns the layouts from the first one on that a client of 1.1.0 would fail on when it reads the log. */
+    static List<ShardLayout> laterLayouts(Sharding sharding) {
+        return sharding.layouts().stream()
+                .dropWhile(ShardingCodec::isOfFifthLevel)
+                .toList();
+    }
+
+    private static boolean isOfFifthLevel(ShardLayout layout) {
+        return !layout.set().needsSixthLevel();
     }
 
     static Sharding read(ByteBuffer in) {
@@ -79,14 +95,14 @@ final class ShardingCodec {
         return new ShardSet(EntryCodec.readText(in), (int) EntryCodec.readNumber(in), (int) EntryCodec.readNumber(in));
     }
 
-    private static void writeLayout(ShardLayout layout, ByteBuffer out) {
+    static void writeLayout(ShardLayout layout, ByteBuffer out) {
         writeSet(layout.set(), out);
         writeList(layout.shards(), ShardingCodec::writeShard, out);
         writeList(layout.founders().keySet(), ShardingCodec::writeNode, out);
         layout.founders().values().forEach(out::putLong);
     }
 
-    private static ShardLayout readLayout(ByteBuffer in) {
+    static ShardLayout readLayout(ByteBuffer in) {
         ShardSet set = readSet(in);
         List<ShardLayout.Shard> shards = readList(ShardingCodec::readShard, in);
         SortedMap<NodeId, Long> founders = new TreeMap<>();

@@ -14,6 +14,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class FolderWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+    /** A node with more folders looks at each less often. */
+    private static final int FOLDERS_PER_INTERVAL = 12;
+
     private FolderWatch() {}
 
     /** The only message, which the actor sends to itself. */
@@ -21,13 +24,15 @@ public final class FolderWatch {
         LOOK
     }
 
-    public static Behavior<Tick> create(GuardedDisk folder) {
+    /** @param folders how many the node may have */
+    public static Behavior<Tick> create(GuardedDisk folder, int folders) {
+        Duration interval = INTERVAL.multipliedBy(Math.max(1, folders / FOLDERS_PER_INTERVAL));
         return Behaviors.withTimers(timers -> {
-            timers.startSingleTimer(Tick.LOOK, INTERVAL);
+            timers.startSingleTimer(Tick.LOOK, interval);
             return Behaviors.receive(Tick.class)
                     .onMessage(Tick.class, look -> {
                         if (!folder.checkAll()) {
-                            timers.startSingleTimer(Tick.LOOK, INTERVAL);
+                            timers.startSingleTimer(Tick.LOOK, interval);
                         }
                         return Behaviors.same();
                     })

@@ -57,10 +57,7 @@ public record ConfiguredShards(NodeConfig config, String classPath) {
         ShardSettings settings = ShardSettings.of(config);
         Map<ShardSet, ShardMachine> machines = new HashMap<>();
         settings.sets().forEach(set -> machines.put(set, guarded(set, factories.apply(set), ofProgram)));
-        return new LocalShards(
-                config.settings(),
-                new NodeShards(machines, settings.zone(), settings.isDevelopment()),
-                System::nanoTime);
+        return new LocalShards(config.settings(), new NodeShards(machines, settings.zone(), settings.isDevelopment()));
     }
 
     /** Checks a sample now, so that a mistake fails this start, and not all nodes when they get their shards. */

@@ -13,12 +13,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Lets Jackson write and read the messages that carry entries in Artery's own buffers. Pekko would copy each through
+ * Lets Jackson write and read AppendEntries and pulses in Artery's own buffers. Pekko would copy each through
  * arrays, and look its class up by name. The bytes are the same.
  */
 final class FrequentMessages {
-    private static final Set<String> NAMES =
-            Set.of("io.balsa.protocol.AppendEntries$Request", "io.balsa.protocol.AppendEntries$Response");
+    private static final Set<String> NAMES = Set.of(
+            "io.balsa.protocol.AppendEntries$Request",
+            "io.balsa.protocol.AppendEntries$Response",
+            "io.balsa.protocol.Pulse");
 
     /** The first byte of a record in CBOR. Compressed bytes and JSON begin with another. */
     private static final byte CBOR_MAP = (byte) 0xbf;

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param replica the sender's copy of the state; versions below format level 4 do not send it
  * @param standing what a node of {@code raft.discovery} adds; other nodes and older versions do not send it
  * @param stamp what both sides need to measure how slow their link is; older versions do not send it
+ * @param edition only in a shard, which greets a peer only until a {@link Pulse} of that peer names it
  */
 @InternalApi
 public record Hello(
@@ -39,8 +40,24 @@ public record Hello(
         Optional<Formats> formats,
         Optional<Replica> replica,
         Optional<Standing> standing,
-        Optional<Stamp> stamp)
+        Optional<Stamp> stamp,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Edition> edition)
         implements RaftMessage {
+
+    /** A greeting without an edition. */
+    public Hello(
+            Sender sender,
+            long bootstrap,
+            boolean fresh,
+            String address,
+            int priority,
+            long offer,
+            Optional<Formats> formats,
+            Optional<Replica> replica,
+            Optional<Standing> standing,
+            Optional<Stamp> stamp) {
+        this(sender, bootstrap, fresh, address, priority, offer, formats, replica, standing, stamp, Optional.empty());
+    }
 
     /**
      * The times of a greeting, all in milliseconds. Each side compares moments only with its own clock.
@@ -137,6 +154,28 @@ public record Hello(
                     Optional.empty());
         }
 
+        /** The same without the figures that change with every entry, or with time. */
+        public Replica withoutFigures() {
+            return new Replica(
+                    quotaBytes,
+                    digests,
+                    suspended,
+                    0,
+                    poisonIndex,
+                    refillAfter,
+                    skipped,
+                    versions,
+                    diskQuota,
+                    machines,
+                    shards,
+                    revision,
+                    schemas,
+                    diverged,
+                    skipCauses,
+                    Optional.empty(),
+                    Optional.empty());
+        }
+
         /** Empty if the sender's version is too old to say. */
         public Optional<MachineCode> code() {
             return schemas.flatMap(known -> machines.map(names -> new MachineCode(names, versions, known)));
@@ -153,6 +192,7 @@ public record Hello(
      * @param diskQuotaBytes the same for the state on disk
      * @param led the shards that it leads
      * @param machines the state machine of each set; versions before 1.2.0 do not send them
+     * @param changes which of the reports {@code led} has; all of them if this is missing
      */
     public record DeclaredShards(
             List<ShardSet> sets,
@@ -161,11 +201,30 @@ public record Hello(
             long quotaBytes,
             long diskQuotaBytes,
             List<ShardReport> led,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<SetMachine>> machines) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<SetMachine>> machines,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Edition.Changes> changes) {
+
+        /** A declaration with all reports. */
+        public DeclaredShards(
+                List<ShardSet> sets,
+                String zone,
+                List<String> stored,
+                long quotaBytes,
+                long diskQuotaBytes,
+                List<ShardReport> led,
+                Optional<List<SetMachine>> machines) {
+            this(sets, zone, stored, quotaBytes, diskQuotaBytes, led, machines, Optional.empty());
+        }
+
         public DeclaredShards {
             sets = List.copyOf(sets);
             stored = List.copyOf(stored);
             led = List.copyOf(led);
+        }
+
+        public DeclaredShards with(
+                List<ShardSet> otherSets, List<ShardReport> reports, Optional<Edition.Changes> part) {
+            return new DeclaredShards(otherSets, zone, stored, quotaBytes, diskQuotaBytes, reports, machines, part);
         }
 
         public long limit(Allotment.Resource resource) {
@@ -213,7 +272,7 @@ public record Hello(
 
     /** The same message with what belongs to one link: an offered pass, and a stamp. */
     public Hello onLink(long pass, Optional<Stamp> times) {
-        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica, standing, times);
+        return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica, standing, times, edition);
     }
 
     /** Leaves out the offer, which must stay secret. */

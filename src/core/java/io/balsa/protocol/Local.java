@@ -174,6 +174,13 @@ public sealed interface Local extends RaftMessage {
         }
     }
 
+    /**
+     * The row of this shard in the pulses of a peer's node has changed.
+     *
+     * @param row empty when the pulses have ceased, or have no such row
+     */
+    record PeerRow(NodeId peer, Optional<Pulse.Row> row, Pulse.Contact contact) implements Local {}
+
     /** This server does not lead. */
     record Resigned() {}
 }

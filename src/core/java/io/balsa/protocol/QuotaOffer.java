@@ -15,6 +15,16 @@ public record QuotaOffer(Room heap, Room disk) {
      * @param ceiling the size that it could offer if no other group grew; 0 for no limit
      */
     public record Room(long used, long demand, long offered, long ceiling) {
+        /** A change below this part of the remaining room alters no decision. */
+        public static final int NEGLIGIBLE_PART = 16;
+
+        private boolean isNewsAfter(Room before) {
+            return offered != before.offered
+                    || demand != before.demand
+                    || (offered > 0 && Math.abs(used - before.used) > Math.max(0, offered - used) / NEGLIGIBLE_PART)
+                    || Math.abs(ceiling - before.ceiling) > Math.max(0, ceiling - offered) / NEGLIGIBLE_PART;
+        }
+
         /** The offer of a node that never changes it. */
         public static Room fixed(long limit) {
             return new Room(0, 0, limit, limit);
@@ -23,5 +33,10 @@ public record QuotaOffer(Room heap, Room disk) {
 
     public Room of(Resource resource) {
         return resource.of(heap, disk);
+    }
+
+    /** Whether the other members must learn of the difference at once. */
+    public boolean isNewsAfter(QuotaOffer before) {
+        return heap.isNewsAfter(before.heap) || disk.isNewsAfter(before.disk);
     }
 }

@@ -84,7 +84,7 @@ final class Follower extends Role {
 
     private static Follower enter(Server server, String reason) {
         Node node = server.node();
-        node.clock().stopHeartbeat();
+        node.clock().heartbeats().stop();
         node.clock().armElection();
         server.reportRole(NAME, Optional.empty(), reason);
         return new Follower(server);
@@ -127,6 +127,14 @@ final class Follower extends Role {
     @Override
     StatusReport report() {
         return new StatusReport(node, NAME, leader, hearsLeader());
+    }
+
+    /** A read that waits needs heartbeats, because each of them repeats its question. */
+    @Override
+    Optional<NodeId> relyOnPulses() {
+        return leader.isPresent() && campaignTimer.relyOnPulses(leader.get()) && reads.isIdle()
+                ? leader
+                : Optional.empty();
     }
 
     /** Refuses the reads that wait for the leader, because this server no longer follows it. */
@@ -414,6 +422,9 @@ final class Follower extends Role {
 
     /** The election timer has fired (§5.2). */
     private Behavior<RaftMessage> onElectionTimeout() {
+        if (campaignTimer.isLeaderVouchedFor()) {
+            return this; // a vote has started the timer
+        }
         node.replica().onLeaderLost();
         if (server.candidacy().objection(false).isPresent() || campaignTimer.leavesItToOthers()) {
             finishPendingWork();

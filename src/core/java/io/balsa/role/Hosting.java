@@ -1,6 +1,7 @@
 package io.balsa.role;
 
 import io.balsa.InternalApi;
+import io.balsa.role.peer.Presence;
 import io.balsa.role.replica.BarePlacement;
 import io.balsa.role.replica.Placement;
 import io.balsa.trace.RaftEvent;
@@ -11,16 +12,22 @@ import java.util.function.Consumer;
  * How a server shares its process with the servers of other Raft groups.
  *
  * @param dispatchers the section of the configuration that has the dispatchers of this server
- * @param shardEvents takes the events of a shard, which subscribers of the event stream would take for those of the
- *     main group; empty for the main group
+ * @param shard empty for the main group
  */
 @InternalApi
-public record Hosting(String dispatchers, Placement.Factory placement, Optional<Consumer<RaftEvent>> shardEvents) {
+public record Hosting(String dispatchers, Placement.Factory placement, Optional<Shard> shard) {
     /** The only server of its process. */
     static final Hosting ALONE =
             new Hosting("raft", (node, others, applied) -> new BarePlacement(node), Optional.empty());
 
+    /**
+     * @param events takes the shard's events, which subscribers of the event stream would take for those of the main
+     *     group
+     * @param count of all shards that the node declares
+     */
+    public record Shard(Consumer<RaftEvent> events, Presence presence, int count) {}
+
     boolean isShard() {
-        return shardEvents.isPresent();
+        return shard.isPresent();
     }
 }

@@ -57,6 +57,7 @@ final class Leader extends Role implements Replica.Proposer {
     private final JoinRequests joinRequests;
     private final Replica.Upkeep upkeep;
     private final CheckQuorum checkQuorum;
+    private boolean hasRested;
 
     private Leader(Server server) {
         super(server);
@@ -82,7 +83,7 @@ final class Leader extends Role implements Replica.Proposer {
         Node node = server.node();
         node.clock().stopElection();
         node.clock().endElections();
-        node.clock().startHeartbeat();
+        node.clock().heartbeats().start();
         node.history().lead(node.currentTerm(), server.founding().givesId(), server::randomNumber);
         server.reportRole(NAME, Optional.of(node.id()), reason);
         Leader role = new Leader(server);
@@ -285,7 +286,11 @@ final class Leader extends Role implements Replica.Proposer {
 
     /** Steps down when the leader has lost its majority (thesis §6.2), or sends heartbeats and checks timeouts. */
     private Behavior<RaftMessage> onHeartbeat() {
-        if (checkQuorum.isLost(followers.quorumHeard())) {
+        boolean beats = !server.vouching().isOn()
+                || !reads.isIdle()
+                || !followers.needNoHeartbeat(replication.lease().needsPromises());
+        followers.onTick(beats);
+        if (beats && checkQuorum.isLost(followers.quorumHeard())) {
             finishPendingWork();
             String silence = node.clock().millisSince(followers.quorumHeard()) + " ms";
             return Follower.inSameTerm(server, "no majority heard for " + silence);
@@ -295,9 +300,20 @@ final class Leader extends Role implements Replica.Proposer {
             return Follower.inSameTerm(server, "it has heard of another history, which goes first");
         }
         server.stallDetector()
-                .tick(node.clock().now(), node.log().durable().equals(node.log().last()));
+                .tick(
+                        node.clock().now(),
+                        hasRested || node.log().durable().equals(node.log().last()));
         followers.applyConfiguration();
-        replication.heartbeat();
+        if (beats) {
+            replication.heartbeat();
+        }
+        doPeriodicWork();
+        node.clock().heartbeats().restFor(beats ? 0 : untilWork());
+        hasRested = node.clock().heartbeats().isResting();
+        return leadershipTransfer.mustStepDown() ? stepDown("it is suspended") : reconfigure();
+    }
+
+    private void doPeriodicWork() {
         replication.resend();
         reads.proceed();
         reads.expire();
@@ -308,7 +324,14 @@ final class Leader extends Role implements Replica.Proposer {
             reconfiguration.recordAddresses();
             upkeep.destination().ifPresent(relocation::proceed);
         }
-        return leadershipTransfer.mustStepDown() ? stepDown("it is suspended") : reconfigure();
+    }
+
+    /** Returns the nanoseconds until {@link #doPeriodicWork} has something to do, unless a message comes first. */
+    private long untilWork() {
+        boolean isSettled = reconfiguration.isIdle()
+                && Math.min(node.commitIndex(), node.log().durable().index())
+                        == node.log().last().index();
+        return isSettled ? Math.min(leadershipTransfer.untilWork(), upkeep.untilWork()) : 0;
     }
 
     @Override
@@ -368,8 +391,8 @@ final class Leader extends Role implements Replica.Proposer {
     }
 
     @Override
-    public boolean needsEntryFor(long expiry) {
-        return log.time().needsEntry(expiry, node.logTime());
+    public long untilEntryFor(long expiry) {
+        return log.time().untilEntry(expiry, node.logTime());
     }
 
     @Override

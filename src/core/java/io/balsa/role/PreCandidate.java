@@ -41,7 +41,7 @@ final class PreCandidate extends Role {
     /** Begins a round of pre-votes, because the election timer has fired. */
     static Behavior<RaftMessage> ask(Server server, String reason) {
         Node node = server.node();
-        node.clock().stopHeartbeat();
+        node.clock().heartbeats().stop();
         node.clock().armElection();
         server.reportRole(NAME, Optional.empty(), reason);
         PreCandidate role = new PreCandidate(server);

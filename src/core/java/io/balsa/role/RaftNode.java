@@ -139,7 +139,7 @@ public final class RaftNode {
                 "journal",
                 DispatcherSelector.fromConfig(hosting.dispatchers() + ".journal-dispatcher"));
         context.watch(journal);
-        ActorRef<Object> archive = context.spawn(archive(storage, self, settings.snapshots()), "archive");
+        ActorRef<Object> archive = context.spawn(archive(storage, self, settings.snapshots(), hosting), "archive");
         context.watch(archive);
         ActorRef<SnapshotWriter.Command> writer = archive.narrow();
         UnansweredQueries queries = new UnansweredQueries(
@@ -192,7 +192,9 @@ public final class RaftNode {
      * parent of their own because Pekko keeps no order among more than four watched actors, and the simulator's runs
      * would then not be repeatable.
      */
-    private static Behavior<Object> archive(Storage storage, ActorRef<RaftMessage> raft, Settings.Snapshots limits) {
+    private static Behavior<Object> archive(
+            Storage storage, ActorRef<RaftMessage> raft, Settings.Snapshots limits, Hosting hosting) {
+        int folders = hosting.shard().map(Hosting.Shard::count).orElse(1);
         SnapshotStore snapshots = storage.snapshots();
         return Behaviors.setup(context -> {
             ActorRef<LogRead> reader = blocking(context, LogReader.create(storage), "log-reader");
@@ -203,7 +205,7 @@ public final class RaftNode {
                     "snapshot-writer");
             ActorRef<SnapshotReceiver.Take> receiver = blocking(
                     context, SnapshotReceiver.create(snapshots, raft.narrow(), limits.keep()), "snapshot-receiver");
-            storage.guard().ifPresent(folder -> blocking(context, FolderWatch.create(folder), "folder-watch"));
+            storage.guard().ifPresent(folder -> blocking(context, FolderWatch.create(folder, folders), "folder-watch"));
             return Behaviors.receive(Object.class)
                     .onMessage(LogRead.class, read -> forward(reader, read))
                     .onMessage(SnapshotWriter.Command.class, command -> forward(writer, command))

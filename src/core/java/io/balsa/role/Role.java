@@ -13,6 +13,7 @@ import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.InstallSnapshot.State;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.PreVote;
+import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
@@ -49,6 +50,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         super(server.node().context());
         this.server = server;
         this.node = server.node();
+        server.enter(this);
     }
 
     /** Adds a line for each message that this role handles, or ignores, in its own way. */
@@ -70,6 +72,11 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     /** The delay of messages, in nanoseconds, that the election timeout must allow for. */
     long delay() {
         return node.peers().majorityDelay();
+    }
+
+    /** Called in a shard after each message. Returns the leader, while its node's pulses replace its heartbeats. */
+    Optional<NodeId> relyOnPulses() {
+        return Optional.empty();
     }
 
     /** The status of this server for operators. */
@@ -108,6 +115,8 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(Local.Resign.class, this::onResign)
                 .onMessage(Local.ConnectionClosed.class, this::ignore)
                 .onMessage(Hello.class, this::onHello)
+                .onMessage(Local.PeerRow.class, stay(this::onPeerRow))
+                .onMessage(Pulse.class, this::ignore) // this node has no shards
                 .onMessageEquals(Local.Tick.HELLO, this::onHelloTick)
                 .onSignal(ChildFailed.class, this::onChildFailed)
                 .onSignal(PostStop.class, stop -> onStop());
@@ -349,9 +358,15 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHello(Hello hello) {
         server.admission().onHello(hello);
+        server.vouching().review();
         node.replica().onGreeting(hello);
         adaptElectionTimeout();
         return this;
+    }
+
+    private void onPeerRow(Local.PeerRow news) {
+        server.vouching().onRow(news);
+        adaptElectionTimeout();
     }
 
     private void adaptElectionTimeout() {
@@ -360,13 +375,14 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private Behavior<RaftMessage> onHelloTick() {
+        server.vouching().beforeTick(hearsLeader());
         node.history().tick();
         server.showPosition();
         node.otherHistories().tick(node.peers()::isMember);
         node.replica().tick();
         server.joining().tick();
         adaptElectionTimeout();
-        server.greet();
+        server.vouching().afterTick(server.greet());
         return this;
     }
 

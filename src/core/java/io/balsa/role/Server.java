@@ -8,6 +8,7 @@ import io.balsa.protocol.Urgency;
 import io.balsa.role.admission.ClientAdmission;
 import io.balsa.role.admission.Greetings;
 import io.balsa.role.admission.PeerAdmission;
+import io.balsa.role.admission.Vouching;
 import io.balsa.role.discovery.Founding;
 import io.balsa.role.discovery.Joining;
 import io.balsa.role.election.StallDetector;
@@ -24,6 +25,7 @@ import io.balsa.storage.StorageException;
 import io.balsa.trace.RaftEvent;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -47,6 +49,9 @@ final class Server {
     private final ClientAdmission clients;
     private final StallDetector stallDetector;
     private final Urgency urgency;
+    private final Vouching vouching;
+    private final boolean isShard;
+    private Role current;
 
     Server(
             ActorContext<RaftMessage> context,
@@ -58,21 +63,16 @@ final class Server {
         this.urgency = HostedMachines.of(environment.machine()).urgency();
         this.environment = environment;
         this.view = environment.view();
-        Consumer<RaftEvent> events = publisher(context, hosting);
+        this.isShard = hosting.isShard();
         this.node = new Node(
-                context,
-                environment.settings(),
-                clock,
-                spawn.get(),
-                environment.links(),
-                recorded -> new Recorder(
-                        environment.trace(), events, view.measures(), new NodeInspection(recorded, view::role)));
+                context, environment.settings(), clock, spawn.get(), environment.links(), recorder(context, hosting));
         ReplicaFiles files = new ReplicaFiles(environment.disk());
         Replica replica = new LocalReplica(node, code, view.applied(), files, this::greet, view::credentialAlarms);
         this.joining = new Joining(node, files);
         this.founding = new Founding(node, joining, hosting.isShard());
         this.candidacy = new Candidacy(node, founding);
-        this.greetings = new Greetings(node, joining);
+        this.vouching = new Vouching(node, hosting.shard().map(Hosting.Shard::presence), this::randomNumber);
+        this.greetings = new Greetings(node, joining, vouching);
         this.admission = new PeerAdmission(node, greetings, founding, joining);
         this.clients = new ClientAdmission(node);
         this.stallDetector = new StallDetector(
@@ -81,19 +81,36 @@ final class Server {
     }
 
     /** The event stream never waits for its subscribers. */
-    private static Consumer<RaftEvent> publisher(ActorContext<?> context, Hosting hosting) {
-        EventStream events = Adapter.toClassic(context.getSystem()).eventStream();
-        return hosting.shardEvents().orElse(events::publish);
+    private Function<Node, Recorder> recorder(ActorContext<?> context, Hosting hosting) {
+        EventStream stream = Adapter.toClassic(context.getSystem()).eventStream();
+        Consumer<RaftEvent> events = hosting.shard().map(Hosting.Shard::events).orElse(stream::publish);
+        return recorded ->
+                new Recorder(environment.trace(), events, view.measures(), new NodeInspection(recorded, view::role));
     }
 
     /** Begins to take part in the cluster, as a follower (§5.2). */
     Behavior<RaftMessage> start() {
         environment.observer().recovered(new NodeInspection(node, view::role));
         showPosition();
-        node.clock().startHello();
+        node.clock().hellos().start();
         greet();
         node.recorder().started(node.configuration());
-        return node.recorder().observe(Follower.started(this), view::countHandled);
+        return node.recorder().observe(Follower.started(this), this::afterMessage);
+    }
+
+    void enter(Role next) {
+        current = next;
+    }
+
+    private void afterMessage(RaftMessage message) {
+        view.countHandled();
+        if (isShard) {
+            vouching.afterMessage(message, view.isLeader(), current.relyOnPulses());
+        }
+    }
+
+    Vouching vouching() {
+        return vouching;
     }
 
     Node node() {
@@ -141,8 +158,8 @@ final class Server {
         return urgency;
     }
 
-    void greet() {
-        greetings.greet();
+    boolean greet() {
+        return greetings.greet();
     }
 
     /** A random 64-bit number. */

@@ -45,7 +45,8 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
     }
 
     private Hosting hostingOfMain(String section, List<String> storedSets, Consumer<ShardMap> listener) {
-        ShardLayouts.Host host = new ShardLayouts.Host(shards, stored(), storedSets, listener);
+        ShardLayouts.Host host = new ShardLayouts.Host(
+                shards, stored(), storedSets, listener, node.random().nextLong());
         return new Hosting(
                 section,
                 (server, others, applied) -> new ShardLayouts(server, others, applied, host),
@@ -87,7 +88,10 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
         Hosting hosting = new Hosting(
                 dispatchers.apply(shard.group()),
                 (server, others, applied) -> new ShardReplica(server, applied, local),
-                Optional.of(local::hear));
+                Optional.of(new Hosting.Shard(
+                        local::hear,
+                        local.presence(),
+                        shards.declared().groups().size())));
         return Behaviors.setup(context -> RaftNode.create(ofShard(shard, claim.founder(), local), hosting));
     }
 

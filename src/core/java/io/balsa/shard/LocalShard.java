@@ -9,29 +9,34 @@ import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.NodeView;
+import io.balsa.role.peer.Presence;
 import io.balsa.role.replica.QuotaPool;
 import io.balsa.trace.RaftEvent;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** One shard on this node, from a start of its server to its end. Any thread may read it. */
 final class LocalShard {
     private final LocalShards all;
+    private final String group;
     private final NodeView view = new NodeView();
+    private final Presence presence = new Presence();
     private final RaftEventCounts events = new RaftEventCounts();
     private volatile Assignment saved;
     private volatile Optional<Reported> last = Optional.empty();
     private volatile boolean full;
+    private volatile boolean hung;
     private volatile Optional<StateMachine> machine = Optional.empty();
     private volatile BooleanSupplier emptiness = () -> false;
 
-    /** @param at monotonic, ns */
-    private record Reported(ShardReport report, boolean leads, FormerReplica.Fate fate, long at) {}
+    private record Reported(ShardReport report, boolean leads, FormerReplica.Fate fate) {}
 
     LocalShard(LocalShards all, Assignment saved) {
         this.all = all;
+        this.group = saved.group();
         this.saved = saved;
     }
 
@@ -83,10 +88,34 @@ final class LocalShard {
         return last.map(Reported::fate).orElse(FormerReplica.Fate.STAY);
     }
 
-    /** Returns the last report if the server leads, and has not hung since this moment. */
-    Optional<ShardReport> reportAsLeader(long since) {
-        return last.filter(one -> one.leads() && view.isLeader() && one.at() - since >= 0)
-                .map(Reported::report);
+    /** Returns the last report if the server leads, and does not hang. */
+    Optional<ShardReport> reportAsLeader() {
+        return last.filter(one -> one.leads() && view.isLeader() && !hung).map(Reported::report);
+    }
+
+    Presence presence() {
+        return presence;
+    }
+
+    boolean isHung() {
+        return hung;
+    }
+
+    void setHung(boolean now) {
+        if (hung != now) {
+            hung = now;
+        }
+    }
+
+    /** Returns a test of whether the node has learned something since this call that a resting server must act on. */
+    BooleanSupplier newsFromNowOn(boolean needsClocks) {
+        Assignment known = saved;
+        long code = all.codeChanges();
+        long clocks = all.clockChanges();
+        return () -> !Objects.equals(saved, known)
+                || all.codeChanges() != code
+                || (needsClocks && all.clockChanges() != clocks)
+                || successor().isPresent();
     }
 
     /** The newest order that the folder has saved. No older one will delete the folder. */
@@ -106,13 +135,13 @@ final class LocalShard {
     /** The leader of the shard, once the shard has left this folder. */
     Optional<NodeId> successor() {
         return all.map()
-                .leader(saved.group())
+                .leader(group)
                 .filter(leader -> leader.hasLeft(all.settings().nodeId(), order()))
                 .map(ShardReport::node);
     }
 
     void report(ShardReport report, FormerReplica.Fate fate) {
-        last = Optional.of(new Reported(report, view.isLeader(), fate, all.nanos()));
+        last = Optional.of(new Reported(report, view.isLeader(), fate));
     }
 
     void hear(RaftEvent event) {
@@ -125,7 +154,7 @@ final class LocalShard {
     /** Whether the shard's leader reports that its replicas differ. */
     boolean isDisputed() {
         return all.map()
-                .leader(saved.group())
+                .leader(group)
                 .filter(leader -> leader.alarms().contains(Alarm.REPLICAS_DIFFER))
                 .isPresent();
     }

@@ -21,29 +21,35 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** The shards that run in this process, and what its main group knows of all others. Any thread may read it. */
 @InternalApi
 public final class LocalShards {
+    /** A clock that has moved by more milliseconds may change the date of a shard. */
+    private static final long CLOCK_STEP = 125;
+
     private final Settings settings;
     private final NodeShards declared;
-    private final LongSupplier nanos;
+
     private final Map<String, LocalShard> running = new ConcurrentSkipListMap<>();
     private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private final KeptFolders keptFolders = new KeptFolders();
     private final Map<Resource, NodeQuota> quotas = new EnumMap<>(Resource.class);
+    private final AtomicLong codeChanges = new AtomicLong();
+    private final AtomicLong clockChanges = new AtomicLong();
+    private volatile Map<NodeId, Long> clockOffsets = Map.of();
     private volatile ShardMap map = ShardMap.EMPTY;
 
     /** The shards that have last settled on other nodes. A folder of one may be of an abandoned history. */
     private volatile Set<String> elsewhere = Set.of();
 
-    public LocalShards(Settings settings, NodeShards declared, LongSupplier nanos) {
+    public LocalShards(Settings settings, NodeShards declared) {
         this.settings = settings;
         this.declared = declared;
-        this.nanos = nanos;
+
         Stream.of(Resource.values()).forEach(resource -> quotas.put(resource, new NodeQuota(settings, resource)));
     }
 
@@ -108,16 +114,12 @@ public final class LocalShards {
         return settings;
     }
 
-    long nanos() {
-        return nanos.getAsLong();
-    }
-
     Map<String, LocalShard> running() {
         return running;
     }
 
     /**
-     * Returns what this node says about shards in the greetings of the main group.
+     * Returns what this node says about shards in the greetings of the main group, apart from reports.
      *
      * @param stored the sets that had a folder at the start
      */
@@ -128,10 +130,29 @@ public final class LocalShards {
                 stored,
                 settings.replica().quotaBytes(),
                 settings.store().quotaBytes(),
-                led(),
+                List.of(),
                 Optional.of(declared.sets().stream()
                         .map(set -> declared.machines().get(set).described())
                         .toList()));
+    }
+
+    /** How often the code of all nodes has become known, which may allow a new version. */
+    long codeChanges() {
+        return codeChanges.get();
+    }
+
+    /** How often the wall clock of a node has moved against the monotonic clock. */
+    long clockChanges() {
+        return clockChanges.get();
+    }
+
+    /** See {@link Pulses#clockOffsets}. */
+    void noteClocks(Map<NodeId, Long> offsets) {
+        if (offsets.entrySet().stream()
+                .anyMatch(one -> Math.abs(one.getValue() - clockOffsets.getOrDefault(one.getKey(), 0L)) > CLOCK_STEP)) {
+            clockOffsets = offsets;
+            clockChanges.incrementAndGet();
+        }
     }
 
     KeptFolders keptFolders() {
@@ -151,7 +172,13 @@ public final class LocalShards {
             all.values().removeIf(shard -> shard.settled().nodes().contains(settings.nodeId()));
             elsewhere = all.keySet();
         }
+        ShardMap before = map;
         map = newest;
+        if (declared.sets().stream()
+                .anyMatch(set -> newest.codeOfAll(set).isPresent()
+                        && !newest.codeOfAll(set).equals(before.codeOfAll(set)))) {
+            codeChanges.incrementAndGet();
+        }
         newest.leaders().forEach((group, leader) -> leader.position()
                 .ifPresent(known -> positions.merge(group, known, LocalShards::later)));
     }
@@ -165,9 +192,9 @@ public final class LocalShards {
 
     /** Returns the reports of the shards that this node leads. */
     public List<ShardReport> led() {
-        long since = nanos() - 2 * settings.timing().quietAfter().toNanos();
+
         return running.values().stream()
-                .flatMap(shard -> shard.reportAsLeader(since).stream())
+                .flatMap(shard -> shard.reportAsLeader().stream())
                 .toList();
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /** One quota of a node with shards. It tells its {@link QuotaLedger} what the main group knows. Thread-safe. */
@@ -24,10 +25,15 @@ final class NodeQuota implements QuotaPool {
     private final Resource resource;
     private final long limit;
     private final QuotaLedger ledger;
-    private volatile Cluster cluster = new Cluster(ShardMap.EMPTY, Map.of(), 0, false);
+    private volatile Cluster cluster = new Cluster(ShardMap.EMPTY, Map.of(), 0, false, new ConcurrentHashMap<>());
 
     /** @param smallestLimit that of any member, even of one that this process has never heard; 0 if unknown */
-    private record Cluster(ShardMap map, Map<String, ShardReport> sizes, long smallestLimit, boolean isShared) {}
+    private record Cluster(
+            ShardMap map,
+            Map<String, ShardReport> sizes,
+            long smallestLimit,
+            boolean isShared,
+            Map<NodeId, Map<String, Room>> standIns) {}
 
     NodeQuota(Settings node, Resource resource) {
         this.node = node;
@@ -46,7 +52,8 @@ final class NodeQuota implements QuotaPool {
                 map,
                 Map.copyOf(sizes),
                 Math.min(limit, (long) (fixed / map.sharding().shareOfMain())),
-                ofMain.allotment().isPresent());
+                ofMain.allotment().isPresent(),
+                new ConcurrentHashMap<>());
         Map<String, Long> expected = sizesOn(node.nodeId(), cluster);
         running.forEach(group -> expected.putIfAbsent(group, 0L));
         ledger.expect(expected);
@@ -83,16 +90,26 @@ final class NodeQuota implements QuotaPool {
     @Override
     public Optional<Room> standIn(NodeId member, String group) {
         Cluster known = cluster;
-        Map<String, Long> sizes = sizesOn(member, known);
+        return Optional.ofNullable(known.standIns()
+                .computeIfAbsent(member, first -> standIns(member, known))
+                .get(group));
+    }
+
+    @Override
+    public boolean isOutdated(String group) {
+        return ledger.isOutdated(group);
+    }
+
+    private Map<String, Room> standIns(NodeId member, Cluster known) {
         return Optional.ofNullable(known.map().declared().get(member))
                 .filter(declared -> !declared.sets().isEmpty())
                 .map(declared -> declared.limit(resource))
                 .or(() -> Optional.of(known.smallestLimit()).filter(smallest -> smallest > 0))
-                .filter(any -> sizes.containsKey(group)
-                        && known.sizes()
-                                .keySet()
-                                .containsAll(known.map().sharding().groupsOn(member)))
-                .map(its -> QuotaLedger.standIn(its, sizes.get(group), sizes.values()));
+                .filter(any -> known.sizes()
+                        .keySet()
+                        .containsAll(known.map().sharding().groupsOn(member)))
+                .map(its -> QuotaLedger.standIns(its, sizesOn(member, known)))
+                .orElse(Map.of());
     }
 
     /** Returns the size that a shard could reach if no other group grew; empty without a limit, or if it is unknown. */

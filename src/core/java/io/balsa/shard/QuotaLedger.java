@@ -3,8 +3,8 @@ package io.balsa.shard;
 import io.balsa.protocol.QuotaOffer.Room;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,10 +22,23 @@ final class QuotaLedger {
     /** For so many rounds an offer stays reserved after it was lowered, because a leader may still act on it. */
     private static final int ROUNDS_IN_TRANSIT = 3;
 
+    /** A resting group renews its ceiling when the free room has changed by this part. */
+    private static final int NOTABLE_PART = 8;
+
     private final long limit;
     private final Map<String, Account> accounts = new HashMap<>();
 
+    /** Empty after each change of an account. */
+    private Optional<Totals> totals = Optional.empty();
+
+    /** @param free negative if the groups do not fit */
+    private record Totals(long free, long unreserved, double demands) {}
+
     private static final class Account {
+
+        /** The room above its size that the last offer has named as its ceiling. */
+        private long reachable;
+
         private long used;
         private long inForce;
         private long demand;
@@ -57,6 +70,7 @@ final class QuotaLedger {
 
     /** Names all groups that this node has or is to get. Their sizes count until their servers here give theirs. */
     synchronized void expect(Map<String, Long> sizes) {
+        totals = Optional.empty();
         accounts.keySet().retainAll(sizes.keySet());
         sizes.forEach((group, size) -> {
             Account account = accounts.computeIfAbsent(group, first -> new Account());
@@ -66,7 +80,8 @@ final class QuotaLedger {
 
     /** Does {@link io.balsa.role.replica.QuotaPool#offer}. */
     synchronized Room offer(String group, long used, long demand, long inForce) {
-        Account own = accounts.computeIfAbsent(group, first -> new Account());
+        Account own = account(group);
+        totals = totals.filter(any -> own.used == used && own.inForce == inForce && own.demand == demand);
         own.hasServer = true;
         own.used = used;
         own.inForce = inForce;
@@ -74,24 +89,58 @@ final class QuotaLedger {
         if (limit == 0) {
             return Room.fixed(0);
         }
-        long base = counted(used, limit, accounts.size());
-        long free = Math.max(0, free(limit, sizes()));
-        long wanted = base + headroom(own.offered - base, demand, free);
-        long unreserved =
-                limit - accounts.values().stream().mapToLong(Account::reserved).sum();
-        long most = Math.max(Math.max(inForce, own.offered), own.reserved() + unreserved);
-        own.offer(Math.max(1, Math.min(wanted, most)));
-        return new Room(used, demand, own.offered, base + Math.max(0, free - limit / NEGLIGIBLE_PART));
+        long reserved = own.reserved();
+        own.reachable = reachable();
+        own.offer(nextOffer(own));
+        totals = totals.filter(any -> own.reserved() == reserved);
+        return new Room(used, demand, own.offered, counted(used, limit, accounts.size()) + own.reachable);
+    }
+
+    private Account account(String group) {
+        totals = totals.filter(any -> accounts.containsKey(group));
+        return accounts.computeIfAbsent(group, first -> new Account());
+    }
+
+    private long nextOffer(Account own) {
+        long base = counted(own.used, limit, accounts.size());
+        long wanted = base + headroom(own.offered - base, own.demand, Math.max(0, totals().free()));
+        long most = Math.max(Math.max(own.inForce, own.offered), own.reserved() + totals().unreserved());
+        return Math.max(1, Math.min(wanted, most));
+    }
+
+    private long reachable() {
+        return Math.max(0, totals().free() - limit / NEGLIGIBLE_PART);
+    }
+
+    /** Does {@link io.balsa.role.replica.QuotaPool#isOutdated}. */
+    synchronized boolean isOutdated(String group) {
+        Account own = accounts.get(group);
+        return limit > 0
+                && (own == null
+                        || own.roundsInTransit > 0
+                        || nextOffer(own) != own.offered
+                        || Math.abs(reachable() - own.reachable) > own.reachable / NOTABLE_PART);
+    }
+
+    private Totals totals() {
+        if (totals.isEmpty()) {
+            long free = limit;
+            long unreserved = limit;
+            double demands = 0;
+            for (Account account : accounts.values()) {
+                free -= counted(account.used, limit, accounts.size());
+                unreserved -= account.reserved();
+                demands += (double) account.demand;
+            }
+            totals = Optional.of(new Totals(free, unreserved, Math.max(1, demands)));
+        }
+        return totals.orElseThrow();
     }
 
     /** Keeps the present headroom unless it is far from the ideal one, because each change is an entry. */
     private long headroom(long present, long demand, long free) {
         // Shared in proportion, or two groups could each get the half on one node, and neither on all.
-        double demands = Math.max(
-                1,
-                accounts.values().stream()
-                        .mapToDouble(account -> account.demand)
-                        .sum());
+        double demands = totals().demands();
         long ideal = free / 2 / accounts.size() + Math.min((long) (free * (demand / demands) / 2), 2 * demand);
         boolean isScarce = present < ideal / 2 || (present <= demand && present < ideal - ideal / 4);
         boolean isLavish = present - ideal > ideal / 4 + limit / NEGLIGIBLE_PART / accounts.size();
@@ -99,7 +148,7 @@ final class QuotaLedger {
     }
 
     synchronized void watch(String group, LongSupplier used) {
-        accounts.computeIfAbsent(group, first -> new Account()).usedNow = used;
+        account(group).usedNow = used;
     }
 
     synchronized boolean hasRoom() {
@@ -117,11 +166,7 @@ final class QuotaLedger {
 
     /** Returns how much of the quota is no longer free, in percent. */
     synchronized long percent() {
-        return limit == 0 ? 0 : Math.round(100.0 * (limit - free(limit, sizes())) / limit);
-    }
-
-    private List<Long> sizes() {
-        return accounts.values().stream().map(account -> account.used).toList();
+        return limit == 0 ? 0 : Math.round(100.0 * (limit - totals().free()) / limit);
     }
 
     /** Returns the room that groups of these sizes leave on a node; negative if they do not fit. */
@@ -133,18 +178,23 @@ final class QuotaLedger {
     }
 
     /**
-     * Returns an offer that each leader can compute for another node by itself. It leaves half of the free room
-     * unused, because the sizes are a little old. It is rounded, so that it seldom changes.
+     * Returns the offers that each leader can compute for another node by itself. They leave half of the free room
+     * unused, because the sizes are a little old. They are rounded, so that they seldom change.
      */
-    static Room standIn(long limit, long used, Collection<Long> sizes) {
-        if (limit == 0) {
-            return Room.fixed(0);
-        }
-        long base = counted(used, limit, sizes.size());
-        long free = Math.max(0, free(limit, sizes));
+    static Map<String, Room> standIns(long limit, Map<String, Long> sizes) {
+        long free = Math.max(0, free(limit, sizes.values()));
         long step = Math.max(1, Long.highestOneBit(free / 4 / sizes.size()));
-        long offered = free < limit / NEGLIGIBLE_PART ? base : (base / step + 2) * step;
-        return new Room(used, 0, offered, base + Math.max(0, free - limit / NEGLIGIBLE_PART));
+        Map<String, Room> offers = new HashMap<>();
+        sizes.forEach((group, used) -> {
+            long base = counted(used, limit, sizes.size());
+            long offered = free < limit / NEGLIGIBLE_PART ? base : (base / step + 2) * step;
+            offers.put(
+                    group,
+                    limit == 0
+                            ? Room.fixed(0)
+                            : new Room(used, 0, offered, base + Math.max(0, free - limit / NEGLIGIBLE_PART)));
+        });
+        return offers;
     }
 
     private static long counted(long used, long limit, int groups) {

@@ -8,14 +8,17 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
 import io.balsa.role.RaftNode;
+import io.balsa.role.time.ElectionTimeout;
 import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +37,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * The actor {@code /user/raft} of a node with shards. It starts the server of each group, and passes each message to
- * the server that it is meant for. It never uses a disk, because all groups would wait for that.
+ * the server that it is meant for. It exchanges the {@link Pulses} for all shards. It never uses a disk, because all
+ * groups would wait for that.
  */
 @InternalApi
 public final class ShardHost extends AbstractBehavior<Object> {
@@ -44,16 +48,22 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private final GroupServers servers;
     private final ActorRef<RaftMessage> main;
     private final Set<String> declared;
-    private final Map<String, ActorRef<RaftMessage>> running = new LinkedHashMap<>();
+    private final Map<String, RunningShard> running = new LinkedHashMap<>();
     private final Map<String, ActorRef<ShardSupervisor.Command>> supervisors = new LinkedHashMap<>();
 
     private final Set<String> removed = new HashSet<>();
+    private final ShardStarts starts = new ShardStarts(this::start);
+    private final Pulses pulses;
+    private long ticks;
 
     /** The last map of which all supervisors have been told. */
     private ShardMap followed = ShardMap.EMPTY;
 
-    private ShardHost(ActorContext<Object> context, GroupServers servers) {
+    private Map<String, ShardLayout.Shard> places = Map.of();
+
+    private ShardHost(ActorContext<Object> context, ActorContext<RaftMessage> ofLinks, GroupServers servers) {
         super(context);
+        this.pulses = new Pulses(servers.node(), ofLinks, this::tellIfRunning);
         this.servers = servers;
         this.declared = Set.copyOf(servers.shards().declared().groups());
         this.main = context.spawn(
@@ -69,7 +79,12 @@ public final class ShardHost extends AbstractBehavior<Object> {
             servers.node().links().requireSystem(servers.node().settings(), context);
             servers.node().links().watchConnections(context);
             context.watch(RaftNode.largeMessageReceiver(context));
-            return Behaviors.<Object>setup(own -> new ShardHost(own, servers)).narrow();
+            return Behaviors.withTimers(timers -> {
+                timers.startTimerWithFixedDelay(
+                        Local.Tick.HEARTBEAT, servers.node().settings().timing().heartbeat());
+                return Behaviors.<Object>setup(own -> new ShardHost(own, context, servers))
+                        .narrow();
+            });
         });
     }
 
@@ -79,6 +94,8 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .onMessage(Rpc.class, rpc -> route(rpc.sender().group(), rpc))
                 .onMessage(
                         ClientRequest.class, request -> route(request.target().group(), request))
+                .onMessage(Pulse.class, this::onPulse)
+                .onMessageEquals(Local.Tick.HEARTBEAT, this::onTick)
                 .onMessage(Hello.class, hello -> route(hello.sender().group(), hello))
                 .onMessage(AdminRequest.class, request -> route(request.target().group(), request))
                 .onMessage(Local.Resign.class, this::onResign)
@@ -96,7 +113,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     /**
      * The main group gets all that is for no shard, and refuses what is foreign. */
     private Behavior<Object> route(String group, RaftMessage message) {
-        ActorRef<RaftMessage> shard = running.get(group);
+        RunningShard shard = running.get(group);
         if (shard != null) {
             shard.tell(message);
         } else if (!declared.contains(group) || (removed.contains(group) && message instanceof ClientRequest)) {
@@ -107,8 +124,40 @@ public final class ShardHost extends AbstractBehavior<Object> {
         return this;
     }
 
+    private void tellIfRunning(String group, RaftMessage message) {
+        Optional.ofNullable(running.get(group)).ifPresent(shard -> shard.tell(message));
+    }
+
+    private Behavior<Object> onPulse(Pulse pulse) {
+        pulses.onPulse(pulse);
+        return this;
+    }
+
+    private Behavior<Object> onTick() {
+        Settings.Timing timing = servers.node().settings().timing();
+        long interval = timing.heartbeat().toNanos();
+        long patience = ElectionTimeout.forDelay(timing, pulses.majorityDelay())
+                        .max()
+                        .plus(timing.hello())
+                        .toNanos()
+                / interval;
+        running.forEach((group, shard) -> {
+            if (shard.tick(patience)) {
+                pulses.show(group, shard.shown());
+            }
+        });
+        pulses.tick();
+        starts.tick(group -> running.containsKey(group) && running.get(group).knowsLeader());
+        if (++ticks % Math.max(1, timing.hello().toNanos() / interval) == 0) {
+            servers.shards().noteClocks(pulses.clockOffsets());
+            running.values().forEach(RunningShard::wakeForNews);
+        }
+        return this;
+    }
+
     private Behavior<Object> onConnectionClosed(Local.ConnectionClosed closed) {
         main.tell(closed);
+        pulses.onConnectionClosed(closed);
         if (servers.shards().map().members().values().stream().anyMatch(closed::concerns)) {
             running.values().forEach(server -> server.tell(closed));
         }
@@ -125,10 +174,11 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private Behavior<Object> onCommitted(ShardMap map) {
         if (!map.sharding().equals(followed.sharding()) || !map.members().equals(followed.members())) {
             followed = map;
+            places = map.sharding().shards();
             map.sharding().removed().forEach(this::discard);
-            map.sharding().layouts().forEach(layout -> assign(map, layout));
+            map.sharding().layouts().forEach(set -> assign(map, set));
         }
-        map.sharding().shards().forEach((group, shard) -> {
+        places.forEach((group, shard) -> {
             if (supervisors.containsKey(group) && isChangingHere(group, shard)) {
                 map.leader(group).map(ShardSupervisor.LeaderHeard::new).ifPresent(supervisors.get(group)::tell);
             }
@@ -137,7 +187,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     }
 
     private boolean isChangingHere(String group, ShardLayout.Shard shard) {
-        LocalShard own = servers.shards().running().get(group);
+        RunningShard own = running.get(group);
         return own != null
                 && (own.order().revision() < shard.order().revision()
                         || !shard.isOn(servers.node().settings().nodeId()));
@@ -172,8 +222,14 @@ public final class ShardHost extends AbstractBehavior<Object> {
                                             getContext().getSelf().narrow()),
                                     name,
                                     DispatcherSelector.blocking()));
+            starts.add(shard.group());
         }
         return this;
+    }
+
+    private void start(String group) {
+        Optional.ofNullable(supervisors.get(group))
+                .ifPresent(supervisor -> supervisor.tell(ShardSupervisor.Step.START));
     }
 
     /** The shard may have been sent back here while its folder was being deleted. */
@@ -184,19 +240,22 @@ public final class ShardHost extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onStarted(ShardSupervisor.Started started) {
-        running.put(started.group(), started.server());
+        running.put(started.group(), new RunningShard(started.server(), started.local()));
+        pulses.introduce(started.group());
         return this;
     }
 
     private Behavior<Object> onPaused(ShardSupervisor.Paused paused) {
         running.remove(paused.group());
+        pulses.show(paused.group(), Optional.empty());
         return this;
     }
 
     /** Asks all servers to hand over at the same time, and answers when none of them leads. */
     private Behavior<Object> onResign(Local.Resign request) {
         Scheduler scheduler = getContext().getSystem().scheduler();
-        CompletableFuture<?>[] answers = Stream.concat(Stream.of(main), running.values().stream())
+        CompletableFuture<?>[] answers = Stream.concat(
+                        Stream.of(main), running.values().stream().map(RunningShard::server))
                 .map(server -> AskPattern.<RaftMessage, Local.Resigned>ask(
                         server, Local.Resign::new, LONGEST_RESIGNATION, scheduler))
                 .map(CompletionStage::toCompletableFuture)

@@ -3,9 +3,11 @@ package io.balsa.shard;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Allotment;
+import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.RemovedSet;
+import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
@@ -20,8 +22,10 @@ import io.balsa.role.replica.QuotaPool;
 import io.balsa.role.state.Node;
 import io.balsa.storage.FolderRefusedException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,13 +43,12 @@ import java.util.stream.Stream;
  * decides.
  */
 final class ShardLayouts implements Placement {
-    private static final Hello.DeclaredShards NOTHING =
-            new Hello.DeclaredShards(List.of(), "", List.of(), 0, 0, List.of(), Optional.empty());
 
     private final Node node;
     private final PeerReplicas others;
     private final AppliedIndex applied;
     private final Host host;
+    private final Declarations declarations;
     private final Map<ShardSet, String> loggedObstacles = new HashMap<>();
     private final ShardMoves moves = new ShardMoves();
     private final SetRemoval.FreshSizes freshSizes = new SetRemoval.FreshSizes();
@@ -67,14 +70,35 @@ final class ShardLayouts implements Placement {
     private boolean isPoisoned;
 
     private List<Alarm> alarms = List.of();
+    private ShardMap lastMap = ShardMap.EMPTY;
+
+    /** The last map on which no move was planned or under way. */
+    private ShardMap settled = ShardMap.EMPTY;
+
+    private Optional<Round> followed = Optional.empty();
+
+    /** All that a round of greetings passes on to the shards. Most rounds repeat the one before, and cost little. */
+    private record Round(
+            ShardMap map,
+            Decisions decisions,
+            Usage usage,
+            List<String> running,
+            List<String> unplaced,
+            Optional<Alarm> keptFolders) {}
 
     /**
      * The process of this server.
      *
      * @param storedSets the sets that had a folder at the start
      * @param listener gets each map
+     * @param start a random number
      */
-    record Host(LocalShards shards, StoredShards folders, List<String> storedSets, Consumer<ShardMap> listener) {
+    record Host(
+            LocalShards shards,
+            StoredShards folders,
+            List<String> storedSets,
+            Consumer<ShardMap> listener,
+            long start) {
         boolean declaresShards() {
             return !shards.declared().machines().isEmpty();
         }
@@ -85,11 +109,12 @@ final class ShardLayouts implements Placement {
         this.others = others;
         this.applied = applied;
         this.host = host;
+        this.declarations = new Declarations(node, others, host);
     }
 
     @Override
-    public Optional<Hello.DeclaredShards> declared() {
-        return host.declaresShards() ? Optional.of(host.shards().greeting(host.storedSets())) : Optional.empty();
+    public Optional<Hello.DeclaredShards> declaredTo(NodeId peer) {
+        return host.declaresShards() ? Optional.of(declarations.to(peer)) : Optional.empty();
     }
 
     private Sharding newest() {
@@ -158,7 +183,22 @@ final class ShardLayouts implements Placement {
             return;
         }
         isPoisoned = raised.stream().map(Alarm::name).anyMatch(Alarm.POISON_COMMAND::equals);
-        ShardMap map = map();
+        Round round = new Round(
+                map(),
+                node.configuration().decisions(),
+                applied.usage(),
+                List.copyOf(host.shards().running().keySet()),
+                List.copyOf(unplaced),
+                host.shards().keptFolders().alarm());
+        if (!followed.equals(Optional.of(round))) {
+            followed = Optional.of(round);
+            follow(round.map());
+        }
+        unplaced.clear();
+        host.listener().accept(round.map());
+    }
+
+    private void follow(ShardMap map) {
         lastReports.putAll(map.leaders());
         map.leaders().values().stream()
                 .filter(report -> report.replaying().isEmpty())
@@ -174,30 +214,36 @@ final class ShardLayouts implements Placement {
                         new PlacementAlarms(map, host.shards().declared()).all(unplaced).stream(),
                         host.shards().keptFolders().alarm().stream())
                 .toList();
-        unplaced.clear();
         host.shards().follow(map, sizes, node.configuration().decisions());
-        host.listener().accept(map);
     }
 
     private ShardMap map() {
-        Map<NodeId, Hello.DeclaredShards> declared = new TreeMap<>();
-        others.ofMembers()
-                .forEach((member, replica) ->
-                        declared.put(member, replica.shards().orElse(NOTHING)));
-        declared.put(node.id(), declared().orElse(NOTHING));
+        Map<NodeId, Hello.DeclaredShards> declared = declarations.ofMembers();
         Set<NodeId> heard = new TreeSet<>(declared.keySet());
         heard.removeIf(member -> !member.equals(node.id()) && node.peers().isQuiet(member));
-        Map<String, ShardReport> leaders = new TreeMap<>();
-        heard.forEach(member -> declared.get(member)
-                .led()
+        boolean committed =
+                newest().equals(node.committedConfiguration().decisions().sharding()) && !mayHaveRemovedSet();
+        boolean hasSameReports = heard.equals(lastMap.heard()) && declared.equals(lastMap.declared());
+        lastMap = new ShardMap(
+                newest(),
+                committed,
+                node.configuration().members(),
+                node.storageId(),
+                hasSameReports ? lastMap.leaders() : leaders(heard.stream().map(declared::get)),
+                hasSameReports ? lastMap.declared() : declared,
+                heard);
+        return lastMap;
+    }
+
+    private Map<String, ShardReport> leaders(Stream<Hello.DeclaredShards> heard) {
+        Map<String, ShardReport> leaders = new LinkedHashMap<>();
+        heard.flatMap(member -> member.led().stream())
+                .sorted(Comparator.comparing(ShardReport::group))
                 .forEach(report -> leaders.merge(
                         report.group(),
                         report,
-                        ShardReport.choice(Optional.ofNullable(lastReports.get(report.group()))))));
-        boolean committed =
-                newest().equals(node.committedConfiguration().decisions().sharding()) && !mayHaveRemovedSet();
-        return new ShardMap(
-                newest(), committed, node.configuration().members(), node.storageId(), leaders, declared, heard);
+                        ShardReport.choice(Optional.ofNullable(lastReports.get(report.group())))));
+        return leaders;
     }
 
     /**
@@ -232,15 +278,33 @@ final class ShardLayouts implements Placement {
             return Optional.empty();
         }
         isDue = false;
-        return declared().orElse(NOTHING).sets().stream()
+        return host.shards().declared().sets().stream()
                 .filter(set -> !newest().knows(set.name()))
                 .flatMap(set -> placing(set).stream())
                 .findFirst()
-                .or(() -> Optional.of(moves.advanced(map())).filter(next -> !next.equals(newest())));
+                .or(this::moving);
+    }
+
+    private Optional<Sharding> moving() {
+        ShardMap map = map();
+        if (map.equals(settled)) {
+            return Optional.empty();
+        }
+        Optional<Sharding> next = Optional.of(moves.advanced(map)).filter(advanced -> !advanced.equals(newest()));
+        if (next.isEmpty() && newest().shards().values().stream().allMatch(ShardLayout.Shard::isSettled)) {
+            settled = map;
+        }
+        return next;
     }
 
     /** Returns the layouts with one more set, or logs why it cannot be placed. */
     private Optional<Sharding> placing(ShardSet set) {
+        if (!hasSixthLevel() && newest().shards().size() + set.count() > ShardSet.MAX_AT_FIFTH_LEVEL) {
+            return notPlacing(
+                    set,
+                    "more than " + ShardSet.MAX_AT_FIFTH_LEVEL
+                            + " shards need format level 6: upgrade all nodes, and remove raft.format-level");
+        }
         try {
             Sharding next = planner(map()).place(set, storageIds());
             return node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH

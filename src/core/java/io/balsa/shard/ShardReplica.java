@@ -1,5 +1,6 @@
 package io.balsa.shard;
 
+import io.balsa.machine.SessionMachine;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
 import io.balsa.machine.version.SupportedVersions;
@@ -23,6 +24,7 @@ import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -37,6 +39,7 @@ final class ShardReplica implements Placement {
 
     private final FormerReplica former;
     private final ApplyProgress progress = new ApplyProgress();
+    private BooleanSupplier news = () -> true;
 
     /** Why the move could not go on when this server last led. */
     private Optional<String> obstacle = Optional.empty();
@@ -200,8 +203,22 @@ final class ShardReplica implements Placement {
 
     @Override
     public void tick(List<Alarm> alarms) {
+        news = host.newsFromNowOn(applied.date() != SessionMachine.NEVER);
         former.seek();
         host.report(report(alarms), former.fate(alarms));
+    }
+
+    @Override
+    public boolean hasWork() {
+        return savedRevision().isEmpty()
+                || next().isPresent()
+                || !hasMembersOf(order())
+                || host.successor().isPresent();
+    }
+
+    @Override
+    public BooleanSupplier news() {
+        return news;
     }
 
     private ShardReport report(List<Alarm> alarms) {

@@ -63,7 +63,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     /** A committed entry has removed the set. */
     record Discard(RemovedSet set) implements Command {}
 
-    private enum Retry implements Command {
+    enum Step implements Command {
         START,
         SAVE,
         REMOVE
@@ -72,7 +72,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     /** What has become of a shard's server. */
     sealed interface Report {}
 
-    record Started(String group, ActorRef<RaftMessage> server) implements Report {}
+    record Started(String group, ActorRef<RaftMessage> server, LocalShard local) implements Report {}
 
     record Paused(String group) implements Report {}
 
@@ -96,18 +96,19 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         this.log = ActorLog.unlessOff(context.getLog(), context);
     }
 
+    /** Returns a supervisor that waits for {@link Step#START}. */
     static Behavior<Command> create(GroupServers servers, Assignment shard, ActorRef<Report> host) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new ShardSupervisor(context, timers, servers, shard, host).start()));
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new ShardSupervisor(context, timers, servers, shard, host)));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Retry.REMOVE, this::removeFolder)
+                .onMessageEquals(Step.REMOVE, this::removeFolder)
                 .onMessage(Command.class, any -> fate != Fate.STAY, any -> this)
-                .onMessageEquals(Retry.START, this::start)
-                .onMessageEquals(Retry.SAVE, this::save)
+                .onMessageEquals(Step.START, this::start)
+                .onMessageEquals(Step.SAVE, this::save)
                 .onMessage(Discard.class, discard -> onDiscard(discard.set()))
                 .onMessage(Assign.class, this::onAssign)
                 .onMessage(LeaderHeard.class, heard -> local().map(own -> onLeaderHeard(heard.leader(), own))
@@ -129,7 +130,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                     Optional.of(getContext().spawn(servers.shard(claim, local), "server", servers.dispatcherOf(group)));
             getContext().watch(server.get());
             servers.shards().running().put(group, local);
-            host.tell(new Started(group, server.get()));
+            host.tell(new Started(group, server.get(), local));
             return save();
         } catch (IOException failed) {
             return onFailed(new StorageException("cannot set up the folder", failed));
@@ -153,7 +154,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         try {
             servers.stored().folder(group).update(next).ifPresent(own::onSaved);
         } catch (StorageFullException full) {
-            timers.startSingleTimer(Retry.SAVE, PAUSE);
+            timers.startSingleTimer(Step.SAVE, PAUSE);
         } catch (IOException failed) {
             fail(new StorageException("cannot save where the shard is to be", failed));
         } catch (RuntimeException failed) {
@@ -216,7 +217,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
             return Behaviors.stopped();
         } catch (IOException | UncheckedIOException failed) {
             log.warn("The folder cannot be removed yet, so the shard cannot come back here: {}", failed.toString());
-            timers.startSingleTimer(Retry.REMOVE, Duration.ofMinutes(1));
+            timers.startSingleTimer(Step.REMOVE, Duration.ofMinutes(1));
             return this;
         }
     }
@@ -247,6 +248,6 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
 
     private void startLater(String reason) {
         log.warn("The shard starts again in {} s: {}", PAUSE.toSeconds(), reason);
-        timers.startSingleTimer(Retry.START, PAUSE);
+        timers.startSingleTimer(Step.START, PAUSE);
     }
 }

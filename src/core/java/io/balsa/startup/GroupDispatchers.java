@@ -1,18 +1,24 @@
 package io.balsa.startup;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.ShardSettings;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Gives each Raft group of a process its own copy of a server's three dispatchers, so that a slow sync or state machine
- * delays no other group. Pekko starts the threads of a dispatcher only when an actor uses it.
+ * Gives each Raft group of a process a server's three dispatchers, so that a slow sync or state machine delays no other
+ * group. Each state machine keeps a thread of its own. The shards share two elastic pools for their raft actors and
+ * journals, unless {@link SharedThreads} leaves those dispatchers alone.
  */
 @InternalApi
 public final class GroupDispatchers {
+    private static final String OF_ALL_SHARDS = "balsa-shards.";
+
     private GroupDispatchers() {}
 
     /** Returns the section of the configuration that has the dispatchers of a group. */
@@ -22,15 +28,28 @@ public final class GroupDispatchers {
 
     /** Returns the configuration with a {@link #section} for each group of a node that has shards. */
     public static Config addTo(Config config, NodeConfig node) {
-        List<String> groups = new ArrayList<>(ShardSettings.of(node).groups());
+        List<String> groups = ShardSettings.of(node).groups();
         if (groups.isEmpty()) {
             return config;
         }
-        groups.add(node.settings().group());
+
         Config server = SharedThreads.above(config).withFallback(config).getConfig("raft");
         Config three = server.withOnlyPath("node-dispatcher")
                 .withFallback(server.withOnlyPath("journal-dispatcher"))
                 .withFallback(server.withOnlyPath("applier-dispatcher"));
-        return groups.stream().map(group -> three.atPath(section(group))).reduce(config, Config::withFallback);
+        Map<String, Object> added = new HashMap<>(Map.of(section(node.settings().group()), three.root()));
+        Config ofShard = three;
+        for (String name : List.of("node-dispatcher", "journal-dispatcher")) {
+            if (three.hasPath(name + ".sharing")) {
+                added.put(
+                        OF_ALL_SHARDS + name,
+                        three.getObject(name).withValue("elastic", ConfigValueFactory.fromAnyRef(true)));
+                ofShard = ofShard.withValue(name, ConfigValueFactory.fromAnyRef(OF_ALL_SHARDS + name));
+            }
+        }
+        for (String group : groups) {
+            added.put(section(group), ofShard.root());
+        }
+        return config.withFallback(ConfigFactory.parseMap(added));
     }
 }

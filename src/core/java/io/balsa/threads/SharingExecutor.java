@@ -12,14 +12,17 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
 @InternalApi
 public final class SharingExecutor extends ExecutorServiceConfigurator {
     private final int threads;
+    private final boolean isElastic;
     private final Sharing sharing;
 
     /**
-     * @param dispatcher has the size of the pool in {@code thread-pool-executor}, and its kind in {@code sharing}
+     * @param dispatcher has the size of the pool in {@code thread-pool-executor} unless it is {@code elastic},
+     *     and its kind in {@code sharing}
      */
     public SharingExecutor(Config dispatcher, DispatcherPrerequisites prerequisites) {
         super(dispatcher, prerequisites);
         this.threads = size(dispatcher.getConfig("thread-pool-executor"));
+        this.isElastic = dispatcher.hasPath("elastic");
         this.sharing = dispatcher.getEnum(Sharing.class, "sharing");
     }
 
@@ -46,6 +49,8 @@ public final class SharingExecutor extends ExecutorServiceConfigurator {
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
         ThreadFactory named =
                 factory instanceof MonitorableThreadFactory pekko ? pekko.withName(pekko.name() + "-" + id) : factory;
-        return () -> new SharingPool(threads, sharing, named, Borrower.Limits.USUAL);
+        return () -> isElastic
+                ? new SharingPool(sharing, named, Borrower.Limits.USUAL)
+                : new SharingPool(threads, sharing, named, Borrower.Limits.USUAL);
     }
 }

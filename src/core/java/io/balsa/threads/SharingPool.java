@@ -1,16 +1,21 @@
 package io.balsa.threads;
 
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A pool of fixed size whose threads borrow tasks from idle pools, instead of waking them. */
+/** A pool whose threads borrow tasks from idle pools, instead of waking them. */
 final class SharingPool extends ThreadPoolExecutor {
     private static final ThreadLocal<Borrower> BORROWER = new ThreadLocal<>();
 
+    /** An elastic pool ends a thread that has had no task for so many seconds. */
+    private static final int KEEP_ALIVE = 10;
+
     private final Sharing sharing;
+    private final boolean isElastic;
 
     /** Tasks that wait for a thread of this pool, or run on one. */
     private final AtomicInteger unfinished = new AtomicInteger();
@@ -21,6 +26,18 @@ final class SharingPool extends ThreadPoolExecutor {
         super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         this.sharing = sharing;
         this.limits = limits;
+        this.isElastic = false;
+    }
+
+    /**
+     * Creates an elastic pool. It starts a thread whenever all others are busy, so an actor that blocks delays no
+     * other. It has at most as many threads as it has actors.
+     */
+    SharingPool(Sharing sharing, ThreadFactory factory, Borrower.Limits limits) {
+        super(0, Integer.MAX_VALUE, KEEP_ALIVE, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+        this.sharing = sharing;
+        this.limits = limits;
+        this.isElastic = true;
     }
 
     @Override
@@ -35,7 +52,7 @@ final class SharingPool extends ThreadPoolExecutor {
 
     /** A busy pool need not be woken, and works beside the borrower. */
     private boolean isIdleFor(Borrower borrower) {
-        return unfinished.get() == (borrower.belongsTo(this) ? 1 : 0);
+        return isElastic || unfinished.get() == (borrower.belongsTo(this) ? 1 : 0);
     }
 
     /** Runs a task on a thread of this pool. */
@@ -69,9 +86,9 @@ final class SharingPool extends ThreadPoolExecutor {
         }
     }
 
-    /** A state machine always runs on the same thread. */
+    /** A state machine always runs on the same thread, and an elastic pool grows by itself. */
     boolean mayGrow() {
-        return sharing != Sharing.RUNS_USER_CODE;
+        return !isElastic && sharing != Sharing.RUNS_USER_CODE;
     }
 
     /** Adds a thread in the place of one that a borrowed task keeps. */

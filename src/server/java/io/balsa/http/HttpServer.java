@@ -73,12 +73,7 @@ public final class HttpServer {
             NodeConfig config, NodeView view, EventListener listener, boolean keyValues, LocalShards shards) {
         /** The setup of a node without shards. */
         public Setup(NodeConfig config, NodeView view, EventListener listener, boolean keyValues) {
-            this(
-                    config,
-                    view,
-                    listener,
-                    keyValues,
-                    new LocalShards(config.settings(), NodeShards.NONE, System::nanoTime));
+            this(config, view, listener, keyValues, new LocalShards(config.settings(), NodeShards.NONE));
         }
     }
 

@@ -112,8 +112,8 @@ final class HistoryStoreTest {
         assertThat(reopened()).isEqualTo(new HistoryStore.Content(HISTORY, FOLLOWED, STALE, new EntryId(3, 3)));
         assertThat(HexFormat.of().formatHex(disk.bytes(HistoryStore.FILE)))
                 .hasSize(2 * 16_384)
-                .matches(
-                        "48495354.{16376}00000000000000030000000000000003.{8}0{8152}00000000000000020000000000000003.{8}0+");
+                .matches("48495354.{16376}00000000000000030000000000000003.{8}0{8152}"
+                        + "00000000000000020000000000000003.{8}0+");
     }
 
     @Test

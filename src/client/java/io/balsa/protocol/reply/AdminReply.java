@@ -10,6 +10,7 @@ import io.balsa.model.ShardSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The answers of servers to operators. */
 @LowLevel
@@ -69,7 +70,11 @@ public sealed interface AdminReply {
         /** The sets of shards that the log of this server has. */
         @InternalApi
         public List<ShardSet> shards() {
-            return replica.flatMap(Replica::shards).orElse(List.of());
+            return replica.stream()
+                    .flatMap(own -> Stream.of(own.shards(), own.largeSets()))
+                    .flatMap(Optional::stream)
+                    .flatMap(List::stream)
+                    .toList();
         }
 
         /** The state on disk of this server; empty when it has none. */
@@ -93,6 +98,7 @@ public sealed interface AdminReply {
      * @param versions of its state machines that have versions
      * @param store its state on disk; missing when it has none
      * @param shards the sets of its cluster; only in the main group, and missing when there is none
+     * @param largeSets those with more shards than a client of 1.1.0 can read
      */
     record Replica(
             long generation,
@@ -106,9 +112,42 @@ public sealed interface AdminReply {
             List<Alarm> alarms,
             List<MachineVersion> versions,
             Optional<StoreStatus> store,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> shards) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> shards,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> largeSets) {
+
         @InternalApi
         public Replica {}
+
+        /** Puts each set where its readers expect it. */
+        @InternalApi
+        public Replica(
+                long generation,
+                long usedBytes,
+                long quotaBytes,
+                int sessions,
+                Digests digests,
+                long agreedIndex,
+                long poisonIndex,
+                boolean refilling,
+                List<Alarm> alarms,
+                List<MachineVersion> versions,
+                Optional<StoreStatus> store,
+                Optional<List<ShardSet>> sets) {
+            this(
+                    generation,
+                    usedBytes,
+                    quotaBytes,
+                    sessions,
+                    digests,
+                    agreedIndex,
+                    poisonIndex,
+                    refilling,
+                    alarms,
+                    versions,
+                    store,
+                    those(sets, false),
+                    those(sets, true));
+        }
 
         /** The replica of a cluster without shards. */
         public Replica(
@@ -142,6 +181,19 @@ public sealed interface AdminReply {
         @Override
         public Optional<List<ShardSet>> shards() {
             return shards;
+        }
+
+        @InternalApi
+        @Override
+        public Optional<List<ShardSet>> largeSets() {
+            return largeSets;
+        }
+
+        private static Optional<List<ShardSet>> those(Optional<List<ShardSet>> sets, boolean large) {
+            return sets.map(all -> all.stream()
+                            .filter(set -> set.needsSixthLevel() == large)
+                            .toList())
+                    .filter(some -> !some.isEmpty());
         }
     }
 

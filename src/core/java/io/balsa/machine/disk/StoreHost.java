@@ -12,6 +12,7 @@ import io.balsa.machine.context.Task;
 import io.balsa.machine.quota.StoreUsage;
 import io.balsa.model.EngineReserve;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.ShardSet;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.SessionList;
@@ -53,6 +54,9 @@ public final class StoreHost {
      */
     private static final int MOST_RETRIES = 30;
 
+    /** A shard that applies nothing checks the room so many times less often. */
+    private static final int SLOWER_WHEN_IDLE = 20;
+
     private final ApplierParts parts;
     private final Settings.Store settings;
     private final SnapshotStore snapshots;
@@ -68,6 +72,8 @@ public final class StoreHost {
     private boolean damageReported;
     private boolean shortOfRoom;
     private int retries;
+    private long appliedAtLastCheck;
+    private boolean isIdle;
 
     /** The snapshot that could not be restored for lack of room. */
     private Optional<Snapshot> awaited = Optional.empty();
@@ -152,6 +158,7 @@ public final class StoreHost {
     }
 
     private void watchRoom() {
+        isIdle = false;
         measure();
         context.timers().startTimerWithFixedDelay(roomCheck, parts.disk().fullRetry());
     }
@@ -160,12 +167,26 @@ public final class StoreHost {
         awaited.ifPresentOrElse(applier::restore, this::retry);
         applier.takeSnapshotIfDue();
         onNews();
+        if (!isIdle && needsNoRoom() && ShardSet.mayBeShard(parts.group())) {
+            isIdle = true;
+            context.timers()
+                    .startTimerWithFixedDelay(
+                            roomCheck, parts.disk().fullRetry().multipliedBy(SLOWER_WHEN_IDLE));
+        }
+        appliedAtLastCheck = applier.lastApplied();
+    }
+
+    private boolean needsNoRoom() {
+        return !shortOfRoom && !snapshotUrgent && !store.isFull() && applier.lastApplied() == appliedAtLastCheck;
     }
 
     /** The store has written something, or has failed. */
     private void onNews() {
         poll();
         measure();
+        if (isIdle && shortOfRoom) {
+            watchRoom();
+        }
         applier.advance();
     }
 
@@ -322,6 +343,9 @@ public final class StoreHost {
     /** Keeps the store going, and reports damage. Call it between two commands. */
     public void poll() {
         store.poll();
+        if (isIdle && !needsNoRoom()) {
+            watchRoom();
+        }
         if (!store.isSound() && awaited.isEmpty() && !damageReported) {
             RuntimeException damage = store.failure().orElseThrow();
             requireDamage(damage);

@@ -3,11 +3,14 @@ package io.balsa.role.admission;
 import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
+import io.balsa.protocol.Edition;
 import io.balsa.protocol.Hello;
 import io.balsa.role.discovery.Joining;
+import io.balsa.role.peer.PeerLink;
 import io.balsa.role.state.Node;
 import io.balsa.role.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Tells the peers which server this is, in a {@link Hello}. {@link PeerAdmission} reads the greetings of the peers. */
@@ -17,27 +20,36 @@ public final class Greetings {
 
     private final Node node;
     private final Joining joining;
+    private final Vouching vouching;
     private final FirstMembers firstMembers;
     private long trustedAt;
     private boolean ownDiskReported;
 
-    public Greetings(Node node, Joining joining) {
+    public Greetings(Node node, Joining joining, Vouching vouching) {
+        this.vouching = vouching;
         this.node = node;
         this.joining = joining;
         this.firstMembers = new FirstMembers(node.settings().bootstrap());
         this.trustedAt = node.clock().now();
     }
 
-    /** Sends a {@link Hello} to all peers, so that the connections that an election needs are open. */
-    public void greet() {
+    /** Sends a {@link Hello} to the peers that need one, and returns whether there were any. */
+    public boolean greet() {
         warnAboutOwnDisk();
         node.workers().storage().recordFormatLevel(node.committedConfiguration().formatLevel());
-        node.peers().greet(this::greeting);
+        Optional<Edition> own = vouching.edition();
+        List<PeerLink> due = node.peers()
+                .inUse()
+                .filter(link -> vouching.needsGreeting(link, own))
+                .toList();
+        due.forEach(link -> link.greet(this::greeting, node.peers().majorityDelay()));
         node.peers().reportReachability(node::logger, node.recorder());
         node.recorder().reportCommitIndex();
+        return !due.isEmpty();
     }
 
     public Hello greeting(Sender to) {
+        Optional<Edition> edition = vouching.edition(); // first, so that the content is no older
         return new Hello(
                 to,
                 firstMembers.toldTo(to.to()),
@@ -46,9 +58,10 @@ public final class Greetings {
                 node.replica().priority(),
                 0,
                 Optional.of(node.replica().formats()),
-                Optional.of(node.replica().greeting()),
+                Optional.of(node.replica().greetingTo(to.to())),
                 joining.standing(to.to()),
-                Optional.empty());
+                Optional.empty(),
+                edition);
     }
 
     public FirstMembers firstMembers() {

@@ -26,6 +26,9 @@ public final class CampaignTimer {
     /** Whether the leader's connection has ended since its last message. */
     private boolean closed;
 
+    /** Whether the pulses of the leader's node replace its heartbeats, so that no timer runs. */
+    private boolean vouched;
+
     public CampaignTimer(Node node) {
         this.node = node;
     }
@@ -33,11 +36,42 @@ public final class CampaignTimer {
     /** The leader was heard: restarts the election timer. */
     public void onLeaderHeard(NodeId leader) {
         leaderHeard = node.clock().now();
+        forgetDoubts();
+        if (!vouched) {
+            node.clock().armElection(isFirstInLine(leader), leaderHeard);
+        }
+    }
+
+    private void forgetDoubts() {
         waitedAfterPause = false;
         deferredToPreferred = false;
         timeoutsInARow = 0;
         closed = false;
-        node.clock().armElection(isFirstInLine(leader));
+    }
+
+    /**
+     * Stops the timer while pulses show that the leader leads, and then starts it from the last pulse. Returns whether
+     * they do.
+     */
+    public boolean relyOnPulses(NodeId leader) {
+        leaderHeard = lastHeard(leader);
+        boolean before = vouched;
+        vouched = node.peers().vouchFor(leader).leadsIn(node.currentTerm());
+        if (vouched && !before) {
+            forgetDoubts();
+            node.clock().stopElection();
+        } else if (before && !vouched) {
+            node.clock().armElection(isFirstInLine(leader), leaderHeard);
+        }
+        return vouched;
+    }
+
+    public boolean isLeaderVouchedFor() {
+        return vouched;
+    }
+
+    private long lastHeard(NodeId leader) {
+        return vouched ? Math.max(leaderHeard, node.peers().vouchFor(leader).heardAt()) : leaderHeard;
     }
 
     /**
@@ -45,8 +79,8 @@ public final class CampaignTimer {
      * voters still hear the leader, and refuse.
      */
     public void onConnectionClosed(NodeId leader) {
-        closed = true;
-        if (isFirstInLine(leader)) {
+        closed = !vouched;
+        if (closed && isFirstInLine(leader)) {
             campaignEarly();
         }
     }
@@ -66,7 +100,7 @@ public final class CampaignTimer {
 
     /** Publishes an event if this message of the leader comes late. Call it before {@link #onLeaderHeard}. */
     public void reportIfLate(NodeId leader) {
-        if (!node.clock().isWithin(node.clock().timing().lateAfter(), leaderHeard)) {
+        if (!vouched && !node.clock().isWithin(node.clock().timing().lateAfter(), leaderHeard)) {
             node.recorder().heartbeatLate(leader, Duration.ofMillis(node.clock().millisSince(leaderHeard)));
         }
     }
@@ -80,7 +114,7 @@ public final class CampaignTimer {
                         .isWithin(
                                 ElectionTimeout.forDelay(node.clock().timing(), delay)
                                         .min(),
-                                leaderHeard);
+                                lastHeard(leader));
     }
 
     /** Describes for how long the leader has not been heard. */

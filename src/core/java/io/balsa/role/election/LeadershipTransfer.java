@@ -14,6 +14,7 @@ import io.balsa.role.replication.Followers;
 import io.balsa.role.replication.Progress;
 import io.balsa.role.state.CompletedAdminRequests;
 import io.balsa.role.state.Node;
+import io.balsa.role.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -261,8 +262,23 @@ public final class LeadershipTransfer {
      * each failed attempt.
      */
     private boolean isRetryDue(long timeouts) {
+        return untilRetry(timeouts) == 0;
+    }
+
+    private long untilRetry(long timeouts) {
         long pause = electionTimeout().toNanos() * (timeouts << Math.min(failedAttempts, MOST_DOUBLINGS));
-        return node.clock().now() - targetAskedAt >= pause;
+        return Math.max(0, pause - (node.clock().now() - targetAskedAt));
+    }
+
+    /** Returns the nanoseconds until {@link #proceed} or {@link #expire} may have something to do. */
+    public long untilWork() {
+        if (targetAsked || pending.isPresent() || blocksNewCommands()) {
+            return 0;
+        }
+        return followers.ids().stream().anyMatch(other -> !node.peers().isQuiet(other) && isPreferred(other))
+                ? Math.min(
+                        untilRetry(TIMEOUTS_BEFORE_PREFERRED), electionTimeout().toNanos()) // the timeout may shrink
+                : Ticker.NEVER;
     }
 
     /**

@@ -277,6 +277,10 @@ public final class OwnHistory {
         }
     }
 
+    public boolean hasUnsavedCommit() {
+        return durablyCommitted().index() > store.current().committed().index();
+    }
+
     /** Saves the last committed entry at once, so that the server judges its peers after a restart as it does now. */
     public void saveCommitted() {
         EntryId entry = durablyCommitted();

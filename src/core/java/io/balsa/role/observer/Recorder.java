@@ -238,7 +238,7 @@ public final class Recorder {
      *
      * @param handled runs after every message
      */
-    public Behavior<RaftMessage> observe(Behavior<RaftMessage> role, Runnable handled) {
+    public Behavior<RaftMessage> observe(Behavior<RaftMessage> role, Consumer<RaftMessage> handled) {
         Behavior<RaftMessage> counted = Behaviors.intercept(() -> new CountingInterceptor(role, handled), role);
         return isTracing() ? Behaviors.intercept(TracingInterceptor::new, counted) : counted;
     }
@@ -274,10 +274,10 @@ public final class Recorder {
 
     /** Counts the messages of other servers. Stays around the server's behavior when its role changes. */
     private final class CountingInterceptor extends BehaviorInterceptor<RaftMessage, RaftMessage> {
-        private final Runnable handled;
+        private final Consumer<RaftMessage> handled;
         private Behavior<RaftMessage> current;
 
-        CountingInterceptor(Behavior<RaftMessage> first, Runnable handled) {
+        CountingInterceptor(Behavior<RaftMessage> first, Consumer<RaftMessage> handled) {
             super(RaftMessage.class);
             this.handled = handled;
             this.current = first;
@@ -290,7 +290,7 @@ public final class Recorder {
                 measures.received().count(message.getClass());
             }
             Behavior<RaftMessage> next = role.apply(context, message);
-            handled.run();
+            handled.accept(message);
             if (next == current) {
                 return Behaviors.same(); // otherwise Pekko would wrap the behavior again for each message
             }

@@ -1,5 +1,6 @@
 package io.balsa.role.peer;
 
+import io.balsa.InternalApi;
 import io.balsa.config.Settings.Timing;
 import io.balsa.protocol.Hello;
 import io.balsa.role.time.ElectionTimeout;
@@ -18,7 +19,8 @@ import java.util.concurrent.TimeUnit;
  * silent, so a peer that dies is noticed as quickly as it answered before. All moments are nanoseconds on this server's
  * clock.
  */
-final class LinkDelay {
+@InternalApi
+public final class LinkDelay {
     /**
      * A delay decays slowly only up to the length that stretches the election timeout by this factor. A failover with
      * such a timeout is still short enough that sessions keep their locks.
@@ -45,18 +47,18 @@ final class LinkDelay {
     private long ceiling;
     private long ceilingSetAt;
 
-    LinkDelay(Timing timing, long now) {
+    public LinkDelay(Timing timing, long now) {
         this.timing = timing;
         this.openedAt = now;
     }
 
     /** The delay in nanoseconds; 0 for a peer whose version sends no stamps. */
-    long nanos() {
+    public long nanos() {
         return Math.max(delay, latest);
     }
 
     /** The delay in nanoseconds without its slowly decaying part. It predicts the delay of the next few messages. */
-    long latestNanos() {
+    public long latestNanos() {
         return latest;
     }
 
@@ -66,7 +68,7 @@ final class LinkDelay {
     }
 
     /** The delay, in nanoseconds, with which the peer reaches a majority, as it has said last. */
-    long announced() {
+    public long announced() {
         return last.map(stamp -> nanos(stamp.majorityDelay())).orElse(0L);
     }
 
@@ -76,7 +78,7 @@ final class LinkDelay {
      * @param next the longest time until the next one is sent
      * @param majorityDelay the delay in nanoseconds with which this server reaches a majority
      */
-    Hello.Stamp stamp(long now, Duration next, long majorityDelay) {
+    public Hello.Stamp stamp(long now, Duration next, long majorityDelay) {
         // An older stamp is not echoed, because the two clocks may have drifted apart since.
         boolean fresh = now - lastAt <= timing.probe().plus(timing.hello()).toNanos();
         long echo = last.filter(stamp -> fresh).map(Hello.Stamp::sent).orElse(Hello.Stamp.NO_ECHO);
@@ -93,7 +95,7 @@ final class LinkDelay {
      * Measures the link with the stamp of a {@link Hello} that has just arrived. If the peer has opened a new link, as
      * after a restart, the measurement begins anew, because the time for which it was down is no delay.
      */
-    void onHello(Hello.Stamp stamp, long now) {
+    public void onHello(Hello.Stamp stamp, long now) {
         if (last.isPresent() && stamp.opened() == last.get().opened()) {
             add(Math.max(lateness(last.get(), now), roundTrip(stamp, now)), now);
         } else {

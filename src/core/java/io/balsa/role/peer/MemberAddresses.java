@@ -75,6 +75,12 @@ public final class MemberAddresses {
         return used.get(member);
     }
 
+    /** Whether the settings, the configuration and the link agree on where a member is. */
+    public boolean isUndisputed(NodeId member) {
+        return !differing.containsKey(member)
+                && isSame(used.get(member), configuration.members().get(member));
+    }
+
     void use(NodeId member, String address) {
         used.put(member, address);
     }

@@ -4,11 +4,14 @@ import io.balsa.InternalApi;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
+import io.balsa.protocol.Edition;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import io.balsa.role.time.Clock;
 import io.balsa.role.time.ElectionTimeout;
+import io.balsa.role.time.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +30,9 @@ public final class PeerLink {
     private static final int EAGER_PROBES = 3;
     private static final Duration LONGEST_MEETING = Duration.ofMinutes(2);
 
+    /** Announced in place of the hello interval while a greeting goes only with news. */
+    private static final Duration ANY_TIME = Duration.ofDays(365);
+
     private final NodeId peer;
     private Sender self;
     private Link link;
@@ -41,6 +47,7 @@ public final class PeerLink {
     private final Clock clock;
     private final Function<LongPredicate, HistoryTag> tags;
     private final LinkDelay delay;
+    private final Vouch vouch = new Vouch();
     private final Duration betweenRefused;
     private final long openedAt;
     private Duration quietAfter;
@@ -95,7 +102,26 @@ public final class PeerLink {
         alternatives = others;
     }
 
+    public Vouch vouch() {
+        return vouch;
+    }
+
+    /** Whether the peer needs no heartbeats and greetings, because its node will show when it runs again. */
+    public boolean isAbsent() {
+        return vouch.showsAbsence(isHeardRecently());
+    }
+
+    /** The peer's last greeting, unless another process has spoken in its name since. */
+    public Edition admitted() {
+        return lastHello.filter(any -> !replaced).flatMap(Hello::edition).orElse(Edition.NONE);
+    }
+
+    private long heardAt() {
+        return Math.max(lastHeard, vouch.heardAt());
+    }
+
     public void onHeard() {
+        vouch.onMessage();
         lastHeard = clock.now();
         probes = 0;
         replaced = false;
@@ -156,27 +182,30 @@ public final class PeerLink {
 
     /** Whether the peer itself was heard recently, whether or not another process uses its name. */
     public boolean isHeardRecently() {
-        return lastHeard != NEVER && clock.isWithin(quietAfter, lastHeard);
+        return vouch.holds() || (lastHeard != NEVER && clock.isWithin(quietAfter, heardAt()));
     }
 
     /** The recent delay of this link in nanoseconds; see {@link LinkDelay}. */
     public long delay() {
-        return delay.nanos();
+        return vouch.contact().isPresent() ? vouch.contact().get().delay() : delay.nanos();
     }
 
     /** See {@link LinkDelay#latestNanos}. */
     long latestDelay() {
-        return delay.latestNanos();
+        return vouch.contact().map(Pulse.Contact::latestDelay).orElseGet(delay::latestNanos);
     }
 
     /** Whether the peer is heard, and hears this server as far as its greetings tell. */
     boolean worksBothWays() {
-        return !isQuiet() && !delay.isOneWay();
+        return !isQuiet() && (vouch.holds() || !delay.isOneWay());
     }
 
     /** The delay in nanoseconds with which the peer reaches a majority, as its last {@link Hello} says. */
     long announcedDelay() {
-        return isGone() ? 0 : delay.announced();
+        if (isGone()) {
+            return 0;
+        }
+        return vouch.contact().isPresent() ? vouch.contact().get().announcedDelay() : delay.announced();
     }
 
     /**
@@ -188,7 +217,7 @@ public final class PeerLink {
             return replaced;
         }
         long explained = Math.max(delay.nanos(), delay.announced());
-        return !clock.isWithin(clock.timing().quietAfter().plusNanos(explained), lastHeard);
+        return !clock.isWithin(clock.timing().quietAfter().plusNanos(explained), heardAt());
     }
 
     /** Keeps a {@link Hello} that has just arrived, and measures the link with its stamp. */
@@ -204,7 +233,7 @@ public final class PeerLink {
 
     /** Milliseconds since the peer was last heard; -1 when it never was. */
     public long silence() {
-        return lastHeard == NEVER ? -1 : clock.millisSince(lastHeard);
+        return lastHeard == NEVER ? -1 : clock.millisSince(heardAt());
     }
 
     /**
@@ -233,7 +262,7 @@ public final class PeerLink {
      * @param majorityDelay the delay in nanoseconds with which this server reaches a majority
      */
     public void greet(Function<Sender, Hello> greeting, long majorityDelay) {
-        Duration interval = clock.timing().hello();
+        Duration interval = vouch.applies() ? ANY_TIME : clock.timing().hello();
         if (!isQuiet()) {
             link.tell(greeting(greeting, link, delay.stamp(clock.now(), interval, majorityDelay)));
         } else if (isProbeDue()) {
@@ -320,7 +349,7 @@ public final class PeerLink {
         boolean maybeStarting =
                 lastHeard == NEVER && clock.isWithin(clock.timing().firstWord(), openedAt);
         Duration timeout = quietAfter.plus(clock.timing().probe());
-        boolean down = !maybeStarting && (lastHeard == NEVER || !clock.isWithin(timeout, lastHeard));
+        boolean down = !maybeStarting && !vouch.holds() && (lastHeard == NEVER || !clock.isWithin(timeout, heardAt()));
         boolean changed = down != reportedDown;
         reportedDown = down;
         return changed;
@@ -329,6 +358,17 @@ public final class PeerLink {
     /** The result of the last {@link #hasReachabilityChanged}: whether the peer is silent. */
     boolean isReportedDown() {
         return reportedDown;
+    }
+
+    /** Returns the nanoseconds until the silence of the peer has a further consequence. */
+    public long untilSilent() {
+        if (vouch.holds() || reportedDown) {
+            return Ticker.NEVER;
+        } else if (lastHeard == NEVER) {
+            return clock.until(clock.timing().firstWord(), openedAt);
+        }
+        return clock.until(
+                isHeardRecently() ? quietAfter : quietAfter.plus(clock.timing().probe()), heardAt());
     }
 
     private boolean isProbeDue() {

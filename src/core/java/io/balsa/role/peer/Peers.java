@@ -11,6 +11,7 @@ import io.balsa.protocol.link.Link;
 import io.balsa.role.observer.Recorder;
 import io.balsa.role.time.Clock;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -349,14 +351,24 @@ public final class Peers {
     }
 
     /**
-     * Sends a {@link Hello} to all members, to the seeds while this server looks for its cluster, and to other peers
-     * that are heard.
+     * The links to all members, to the seeds while this server looks for its cluster, and to other peers that are
+     * heard.
      */
-    public void greet(Function<Sender, Hello> message) {
-        links.values().stream()
-                .filter(link ->
-                        isMember(link.peer()) || !link.isQuiet() || isSeed(link.peer()) || sought.contains(link.peer()))
-                .forEach(link -> link.greet(message, majorityDelay));
+    public Stream<PeerLink> inUse() {
+        return links.values().stream()
+                .filter(link -> isMember(link.peer())
+                        || !link.isQuiet()
+                        || isSeed(link.peer())
+                        || sought.contains(link.peer()));
+    }
+
+    public Collection<PeerLink> all() {
+        return Collections.unmodifiableCollection(links.values());
+    }
+
+    /** What pulses say about a peer; nothing about an unknown one. */
+    public Vouch vouchFor(NodeId peer) {
+        return knows(peer) ? link(peer).vouch() : new Vouch();
     }
 
     /** Logs and publishes once when a peer has fallen silent, and once when it is heard again. */

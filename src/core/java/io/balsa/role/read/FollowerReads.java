@@ -50,6 +50,10 @@ public final class FollowerReads {
         this.timeout = node.clock().timing().heartbeat().multipliedBy(3).toNanos();
     }
 
+    public boolean isIdle() {
+        return waiting.isEmpty() && asked.isEmpty() && answered.isEmpty();
+    }
+
     public void add(ReadAwaitingIndex pendingRead, Optional<NodeId> leader) {
         waiting.addLast(new Waiting(pendingRead, node.clock().now()));
         proceed(leader);

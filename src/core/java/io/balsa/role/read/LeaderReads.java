@@ -53,6 +53,10 @@ public final class LeaderReads {
         this.log = log;
     }
 
+    public boolean isIdle() {
+        return round == NONE && waiting.isEmpty() && followers.isEmpty();
+    }
+
     public void onQuery(QueryAwaitingIndex pendingQuery) {
         anyMayWaitForChange |= pendingQuery.query().waitMillis().isPresent();
         if (pendingQuery.query().consistency() == Consistency.LEASE) {

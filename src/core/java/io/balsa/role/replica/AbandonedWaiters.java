@@ -5,6 +5,7 @@ import io.balsa.machine.context.AppliedIndex;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Local;
 import io.balsa.role.state.Node;
+import io.balsa.role.time.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -37,6 +38,10 @@ final class AbandonedWaiters {
             isSearching = true;
             node.workers().applier().tell(new Applier.FindAbandoned(node.currentTerm()));
         }
+    }
+
+    long untilWork() {
+        return hasWaiters() ? node.clock().until(INTERVAL, searchedAt) : Ticker.NEVER;
     }
 
     private boolean hasWaiters() {

@@ -35,4 +35,8 @@ final class AlarmLog {
         loggedAlarms.removeAll(ended);
         ended.forEach(name -> node.logger().info("{} ends the alarm {}", node.id(), name));
     }
+
+    boolean isAnyRaised() {
+        return !loggedAlarms.isEmpty();
+    }
 }

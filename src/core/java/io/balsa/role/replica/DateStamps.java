@@ -5,6 +5,8 @@ import io.balsa.model.DateStamp;
 import io.balsa.model.Payload;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
+import io.balsa.role.time.Ticker;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -72,6 +74,14 @@ final class DateStamps {
                     .filter(now -> !isCurrent() || isOutdatedBy(now) || isAwaited())
                     .ifPresent(this::append);
         }
+    }
+
+    /** Returns the nanoseconds until the next stamp. The node wakes the server when a clock has moved. */
+    long untilWork() {
+        if (!clocks.isNeeded()) {
+            return Ticker.NEVER;
+        }
+        return isCurrent() ? node.clock().until(Duration.ofMillis(VALID_FOR / 2), lastAt) : 0;
     }
 
     private boolean isCurrent() {

@@ -4,9 +4,11 @@ import io.balsa.model.EffectReport;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.role.state.Node;
+import io.balsa.role.time.Ticker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** The alarms about the readers, the stash and the timers of typed state machines. */
 final class EffectAlarms {
@@ -38,6 +40,16 @@ final class EffectAlarms {
             ofTimers(report).ifPresent(alarms::add);
         }
         return alarms;
+    }
+
+    /** Returns the nanoseconds until a timer that does not fire raises its alarm. */
+    static long untilOverdue(List<EffectReport> reports) {
+        return reports.stream()
+                .mapToLong(
+                        report -> Math.min(report.timers().dueIn(), Long.MAX_VALUE - OVERDUE_MILLIS) + OVERDUE_MILLIS)
+                .map(TimeUnit.MILLISECONDS::toNanos)
+                .min()
+                .orElse(Ticker.NEVER);
     }
 
     private Alarm stuck(EffectReport report, EffectReport.OfReader reader) {

@@ -84,6 +84,18 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     @Override
+    public long untilWork() {
+        if (own.store.damagedSnapshot() >= 0) {
+            return 0;
+        }
+        SortedMap<NodeId, Hello.Replica> heard = own.others.ofMembers();
+        heard.keySet().removeIf(node.peers()::isQuiet);
+        return Math.min(
+                Math.min(leader.untilEntryFor(applied.nextExpiry()), schedule.untilComparison(heard)),
+                Math.min(dates.untilWork(), waiters.untilWork()));
+    }
+
+    @Override
     public boolean prepareForCommands() {
         return dates.prepare();
     }
@@ -105,7 +117,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
      * <p>Until then, such entries hand the time that has passed to the next leader; see {@code LeaderTime}.
      */
     private void keepTime() {
-        if (leader.needsEntryFor(applied.nextExpiry())) {
+        if (leader.untilEntryFor(applied.nextExpiry()) == 0) {
             propose(new Payload.NoOp());
         }
     }

@@ -20,10 +20,12 @@ import io.balsa.protocol.reply.StoreStatus;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import io.balsa.storage.ReplicaFiles;
+import io.balsa.storage.Storage;
 import io.balsa.store.Engine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -58,10 +60,14 @@ public final class LocalReplica implements Replica {
 
     private final AlarmLog alarmLog;
     private final EffectAlarms effectAlarms;
+    private final GreetingNumber greetingNumber;
     private final Supplier<List<Alarm>> ofProcess;
 
     /** The index of the last snapshot from a leader. Late findings about the state before it do not count. */
     private long replacedAt;
+
+    /** What the last tick has read. */
+    private AppliedIndex.Effects effects;
 
     /** The state machine with what it supports. Create it before the applier starts, because that calls the machine. */
     public record Code(StateMachine machine, MachineCode described, DateUse dateUse, Placement.Factory placement) {
@@ -104,6 +110,7 @@ public final class LocalReplica implements Replica {
         this.alarmLog = new AlarmLog(node);
         this.clocks = new VoterClocks(node, code.dateUse());
         this.effectAlarms = new EffectAlarms(node);
+        this.greetingNumber = new GreetingNumber(node);
     }
 
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
@@ -202,7 +209,20 @@ public final class LocalReplica implements Replica {
     }
 
     @Override
-    public Hello.Replica greeting() {
+    public long greetingNumber() {
+        return greetingNumber.of(priority(), greeting());
+    }
+
+    @Override
+    public Hello.Replica greetingTo(NodeId peer) {
+        return greeting(placement.declaredTo(peer));
+    }
+
+    Hello.Replica greeting() {
+        return greeting(Optional.empty());
+    }
+
+    private Hello.Replica greeting(Optional<Hello.DeclaredShards> shards) {
         return new Hello.Replica(
                 quotas.ownBytes(),
                 digestCheck.digested().digests(),
@@ -214,7 +234,7 @@ public final class LocalReplica implements Replica {
                 versions.running(),
                 quotas.ownOnDisk(),
                 Optional.of(machines.code().machines()),
-                placement.declared(),
+                shards,
                 placement.savedRevision(),
                 Optional.of(machines.code().schemas()),
                 digestCheck.hasDivergedAsLearner() ? Optional.of(true) : Optional.empty(),
@@ -226,6 +246,7 @@ public final class LocalReplica implements Replica {
 
     @Override
     public AdminReply.Replica status() {
+        measureEffects();
         Usage usage = quotas.usage();
         return new AdminReply.Replica(
                 node.committedConfiguration().decisions().generation(),
@@ -349,17 +370,43 @@ public final class LocalReplica implements Replica {
         digestCheck.compare();
         versions.saveSchemas();
         machines.compare();
-        AppliedIndex.Effects effects = applied.effects();
-        long age = node.clock().millisSince(effects.appliedAt());
-        node.measures()
-                .effects(effects.reports().stream()
-                        .map(report -> report.after(age))
-                        .toList());
+        effects = applied.effects();
+        measureEffects();
         clocks.compare(effects.reports());
         quotas.tick();
         List<Alarm> alarms = alarms();
         alarmLog.update(alarms);
         placement.tick(alarms);
+    }
+
+    private void measureEffects() {
+        AppliedIndex.Effects newest = applied.effects();
+        long age = node.clock().millisSince(newest.appliedAt());
+        node.measures()
+                .effects(newest.reports().stream()
+                        .map(report -> report.after(age))
+                        .toList());
+    }
+
+    @Override
+    public long untilWork() {
+        return alarmLog.isAnyRaised() || clocks.hasProblem() || quotas.hasWork() || placement.hasWork()
+                ? 0
+                : Math.min(
+                        greetingNumber.untilChange(),
+                        EffectAlarms.untilOverdue(node.measures().effects()));
+    }
+
+    @Override
+    public BooleanSupplier news() {
+        long reported = effects.index();
+        Storage storage = node.workers().storage();
+        BooleanSupplier ofQuotas = quotas.news();
+        BooleanSupplier ofPlacement = placement.news();
+        return () -> applied.effects().index() != reported
+                || storage.loss().isPresent()
+                || ofQuotas.getAsBoolean()
+                || ofPlacement.getAsBoolean();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -56,7 +57,7 @@ public interface Placement {
     }
 
     /** Returns {@link Hello.Replica#shards}. */
-    default Optional<Hello.DeclaredShards> declared() {
+    default Optional<Hello.DeclaredShards> declaredTo(NodeId peer) {
         return Optional.empty();
     }
 
@@ -81,6 +82,16 @@ public interface Placement {
 
     /** Does the periodic work before a round of greetings, given this server's alarms. */
     void tick(List<Alarm> alarms);
+
+    /** Whether it needs another tick, even if nothing changes. */
+    default boolean hasWork() {
+        return true;
+    }
+
+    /** Does {@link Replica#news}. */
+    default BooleanSupplier news() {
+        return () -> true;
+    }
 
     /** Returns what a leader should append now. */
     default Optional<Sharding> next() {

@@ -19,6 +19,9 @@ public interface QuotaPool {
     /** Gives the pool a way to read the size of a group between two rounds, on any thread. */
     void watch(String group, LongSupplier used);
 
+    /** Whether a group that rests must renew its offer, because other groups have changed. */
+    boolean isOutdated(String group);
+
     /** Whether the node has free room at this moment. */
     boolean hasRoom();
 

@@ -26,6 +26,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -82,6 +83,17 @@ final class Quotas {
             tick();
         }
         return !shared.isEmpty();
+    }
+
+    boolean hasWork() {
+        return shared.values().stream().anyMatch(SharedQuota::hasWork);
+    }
+
+    BooleanSupplier news() {
+        return shared.values().stream()
+                .map(SharedQuota::news)
+                .reduce((one, other) -> () -> one.getAsBoolean() || other.getAsBoolean())
+                .orElse(() -> false);
     }
 
     Optional<QuotaOffer> offer() {

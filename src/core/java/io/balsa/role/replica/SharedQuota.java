@@ -10,6 +10,8 @@ import io.balsa.role.state.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +65,7 @@ final class SharedQuota {
     /** Renews the offer. A server that lags reserves room for the state that its peers have. */
     void tick() {
         long used = used();
-        long demand = Math.max(own.demand() * 3 / 4, burst == 0 ? 0 : burst + 2 * Math.max(0, used - own.used()));
+        long demand = demand(used);
         burst = 0;
         List<Room> heard = others.otherMembers()
                 .filter(member -> !node.peers().isQuiet(member))
@@ -80,6 +82,31 @@ final class SharedQuota {
         own = new Room(used, demand, given.offered(), given.ceiling());
         roundsSinceFull = own.ceiling() <= Math.max(limit(), used) ? 0 : roundsSinceFull + 1;
         ceiling = Quotas.smallest(offers().stream().mapToLong(Room::ceiling), true, 0);
+    }
+
+    /** A demand that the offer covers many times counts as none, because each change of it costs greetings. */
+    private long demand(long used) {
+        long demand = Math.max(own.demand() * 3 / 4, burst == 0 ? 0 : burst + 2 * Math.max(0, used - own.used()));
+        return own.offered() == 0 || demand < (own.offered() - used) / Room.NEGLIGIBLE_PART ? 0 : demand;
+    }
+
+    boolean hasWork() {
+        return own.demand() > 0 || isReachedBy(used());
+    }
+
+    /**
+     * Returns a test, for any thread, of whether other groups have changed what this node or a silent one can offer.
+     */
+    BooleanSupplier news() {
+        String group = node.settings().group();
+        List<NodeId> silent =
+                others.otherMembers().filter(node.peers()::isQuiet).toList();
+        Supplier<List<Optional<Long>>> standIns = () -> silent.stream()
+                .map(member -> pool.standIn(member, group).map(Room::offered))
+                .toList();
+        List<Optional<Long>> known = standIns.get();
+        return () ->
+                pool.isOutdated(group) || (!silent.isEmpty() && !standIns.get().equals(known));
     }
 
     /** Returns the limit that all members allow. An offer below the size of the state may be about to rise. */

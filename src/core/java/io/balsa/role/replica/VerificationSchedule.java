@@ -7,6 +7,7 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.role.state.Node;
+import io.balsa.role.time.Ticker;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -61,7 +62,7 @@ final class VerificationSchedule {
     void tick(Map<NodeId, Hello.Replica> others) {
         if (!mayCompare()) {
             busyAt = node.clock().now();
-        } else if (isRequired || isComparisonDue(others)) {
+        } else if (isRequired || untilComparison(others) == 0) {
             compare();
         }
     }
@@ -98,21 +99,20 @@ final class VerificationSchedule {
     }
 
     /**
-     * Whether the next comparison is due. An idle cluster is compared only once, and again when a member has lost its
-     * digests through a restart or a refill.
+     * Returns the nanoseconds until the next comparison. An idle cluster is compared only once, and again when a member
+     * has lost its digests through a restart or a refill.
      */
-    private boolean isComparisonDue(Map<NodeId, Hello.Replica> others) {
+    long untilComparison(Map<NodeId, Hello.Replica> others) {
         Duration interval = node.settings().replica().verifyInterval();
         Duration pause = interval.plusSeconds(digestCheck.digested().blockingBytes() / BLOCKING_BYTES_PER_SECOND);
-        if (others.isEmpty()
-                || interval.isZero()
-                || (!anyRefilled && node.clock().isWithin(pause, verifiedAt))) {
-            return false;
-        }
-        return node.log().last().index() > verifyIndex
+        boolean hasChanged = node.log().last().index() > verifyIndex
                 || others.values().stream()
                         .anyMatch(other -> other.appliedIndex() >= verifyIndex
                                 && other.digests().index() < verifyIndex);
+        if (others.isEmpty() || interval.isZero() || !hasChanged) {
+            return Ticker.NEVER;
+        }
+        return anyRefilled ? 0 : node.clock().until(pause, verifiedAt);
     }
 
     private boolean mayCompare() {

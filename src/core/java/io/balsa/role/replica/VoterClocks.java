@@ -7,6 +7,7 @@ import io.balsa.model.EffectReport;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.role.peer.Vouch;
 import io.balsa.role.state.Node;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,8 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the wall clocks of the voters show, as their greetings tell. The date of a group is what a majority of them
- * agrees on, so one wrong clock among three has no effect, even if it is the leader's. All values are in milliseconds.
+ * What the wall clocks of the voters show, as their greetings and pulses tell. The date of a group is what a majority
+ * of them agrees on, so one wrong clock among three has no effect, even if it is the leader's. All values are in
+ * milliseconds.
  */
 final class VoterClocks {
     /** Clocks that differ by more raise an alarm. */
@@ -117,6 +119,13 @@ final class VoterClocks {
                 .mapToLong(reading -> reading.wallMillis() + node.clock().millisSince(reading.receivedAt()))
                 .max()
                 .ifPresent(now -> clocks.put(peer, now)));
+        for (NodeId peer : readings.keySet()) {
+            Vouch vouch = node.peers().vouchFor(peer);
+            vouch.contact()
+                    .filter(any -> vouch.holds())
+                    .ifPresent(pulses -> clocks.put(
+                            peer, possible(pulses.clockOffset() + node.clock().millisSince(0))));
+        }
         clocks.put(node.id(), possible(node.clock().wallMillis()));
         return clocks;
     }
@@ -126,6 +135,10 @@ final class VoterClocks {
         Optional<Bounds> agreed = isNeeded() ? bounds() : Optional.empty();
         problem = agreed.flatMap(bounds -> ofOwnClock(bounds).or(() -> ofDate(bounds, reports)));
         soundAt = problem.isEmpty() ? node.clock().now() : soundAt;
+    }
+
+    boolean hasProblem() {
+        return problem.isPresent();
     }
 
     Optional<Alarm> alarm() {

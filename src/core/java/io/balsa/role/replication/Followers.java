@@ -138,7 +138,50 @@ public final class Followers {
 
     /** The latest moment since which the leader has heard from a quorum. */
     public long quorumHeard() {
-        return reachedByQuorum(Progress::lastHeard, node.clock().now());
+        long now = node.clock().now();
+        return node.configuration()
+                .quorumReached(member ->
+                        member.equals(node.id()) ? now : isTrusted(member) ? lastHeard(member) : Long.MIN_VALUE);
+    }
+
+    private long lastHeard(NodeId follower) {
+        return followers.get(follower).lastHeard(node.peers().vouchFor(follower).heardAt());
+    }
+
+    /**
+     * Whether a heartbeat would tell no server anything: pulses vouch for a quorum, and each follower is absent, has
+     * all that the leader has, or is being sent entries.
+     *
+     * @param needsRounds whether entries cannot replace heartbeats, because they begin no round
+     */
+    public boolean needNoHeartbeat(boolean needsRounds) {
+        return node.configuration().quorumReached(member -> member.equals(node.id()) || isVouchedFor(member) ? 1 : 0)
+                        > 0
+                && followers.keySet().stream()
+                        .allMatch(follower -> isVouchedFor(follower)
+                                ? isUpToDate(follower)
+                                        || (!needsRounds
+                                                && followers.get(follower).isStreaming())
+                                : node.peers().knows(follower)
+                                        && node.peers().link(follower).isAbsent());
+    }
+
+    private boolean isVouchedFor(NodeId follower) {
+        return isTrusted(follower) && node.peers().vouchFor(follower).followsIn(node.currentTerm());
+    }
+
+    private boolean isUpToDate(NodeId follower) {
+        Progress progress = followers.get(follower);
+        return !progress.isProbing()
+                && progress.matchIndex() == node.log().last().index()
+                && node.peers().vouchFor(follower).hasCommitted(node.commitIndex());
+    }
+
+    /** Notes whether this tick has a heartbeat. If it has, only real answers count from now on. */
+    public void onTick(boolean hasHeartbeat) {
+        followers.forEach((follower, progress) -> progress.onTick(
+                !hasHeartbeat && isVouchedFor(follower),
+                node.peers().vouchFor(follower).heardAt()));
     }
 
     /**
@@ -150,7 +193,7 @@ public final class Followers {
         Duration recently = node.clock().electionTimeout().max();
         reachable.removeIf(follower -> !isTrusted(follower)
                 || node.peers().isQuiet(follower)
-                || !node.clock().isWithin(recently, followers.get(follower).lastHeard()));
+                || !node.clock().isWithin(recently, lastHeard(follower)));
         reachable.add(node.id());
         return reachable;
     }

@@ -68,6 +68,11 @@ public final class Progress {
     private long answeredRound;
     private long lastHeard;
     private boolean unanswered;
+
+    /** Whether the last heartbeat was left out, so that the pulses of the follower's node stand for its answer. */
+    private boolean spared;
+
+    private long matchAtLastTick;
     private Optional<Long> storage = Optional.empty();
     private Optional<Long> removedSince = Optional.empty();
 
@@ -126,6 +131,22 @@ public final class Progress {
 
     long lastHeard() {
         return lastHeard;
+    }
+
+    /** The same, given the last pulse that has vouched for the follower. */
+    long lastHeard(long lastPulse) {
+        return spared ? Math.max(lastHeard, lastPulse) : lastHeard;
+    }
+
+    /** Whether entries are in flight, and others have been acknowledged since the last tick. */
+    boolean isStreaming() {
+        return !inFlight.isEmpty() && matchIndex > matchAtLastTick;
+    }
+
+    void onTick(boolean sparesHeartbeat, long lastPulse) {
+        lastHeard = lastHeard(lastPulse);
+        spared = sparesHeartbeat;
+        matchAtLastTick = matchIndex;
     }
 
     public int inFlight() {

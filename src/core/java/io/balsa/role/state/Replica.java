@@ -12,6 +12,7 @@ import io.balsa.protocol.reply.AdminReply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -50,7 +51,10 @@ public interface Replica {
     Hello.Formats formats();
 
     /** The part of a greeting that describes this replica. The roles pass it on to the peers without reading it. */
-    Hello.Replica greeting();
+    Hello.Replica greetingTo(NodeId peer);
+
+    /** Returns a number that grows when the peers need a new greeting. */
+    long greetingNumber();
 
     /** The part of the status that describes this replica. The roles pass it on to operators without reading it. */
     AdminReply.Replica status();
@@ -85,6 +89,16 @@ public interface Replica {
 
     /** Does the replica's periodic checks. Call it before each round of greetings. */
     void tick();
+
+    /**
+     * Returns the nanoseconds until {@link #tick} has something to do, unless a message or {@link #news} come first.
+     */
+    long untilWork();
+
+    /**
+     * Returns a test, for any thread, of whether the node has changed something that the last {@link #tick} has read.
+     */
+    BooleanSupplier news();
 
     /** Notes that this server has been elected, and returns the upkeep for the duration of that leadership. */
     Upkeep beginUpkeep(Proposer leader);
@@ -125,6 +139,9 @@ public interface Replica {
 
         /** Does the leader's periodic work for the replicas. Call it at every heartbeat. */
         void tick();
+
+        /** Returns the nanoseconds until {@link #tick} has something to do, unless a message comes first. */
+        long untilWork();
 
         /** Appends what must be in the log before the next command. Returns false if commands must wait for that. */
         boolean prepareForCommands();
@@ -206,10 +223,10 @@ public interface Replica {
         void appendConfiguration(Configuration next);
 
         /**
-         * Whether the leader should append an empty entry now. That is so when the time of this expiry has come, or
-         * when too much log time would be lost if the leader failed.
+         * Returns the nanoseconds until the leader should append an empty entry: when the time of this expiry has come,
+         * or when too much log time would be lost if the leader failed.
          */
-        boolean needsEntryFor(long expiry);
+        long untilEntryFor(long expiry);
 
         /**
          * Tells the leader which followers want a snapshot in addition to their entries. For each follower, the

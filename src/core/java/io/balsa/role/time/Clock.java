@@ -34,6 +34,8 @@ public final class Clock {
     private final LongSupplier wallMillis;
     private final RandomGenerator random;
     private final Timing timing;
+    private final Ticker heartbeats;
+    private final Ticker hellos;
     private ElectionTimeout timeout;
     private long delay;
     private int electionsInARow;
@@ -62,6 +64,8 @@ public final class Clock {
         this.wallMillis = wallMillis;
         this.random = random;
         this.timing = timing;
+        this.heartbeats = new Ticker(timers, Tick.HEARTBEAT, timing.heartbeat());
+        this.hellos = new Ticker(timers, Tick.HELLO, timing.hello());
         this.timeout = ElectionTimeout.forDelay(timing, 0);
     }
 
@@ -76,6 +80,11 @@ public final class Clock {
 
     public boolean isWithin(Duration span, long since) {
         return now() - since < span.toNanos();
+    }
+
+    /** Returns the nanoseconds until a span has passed; 0 if it has. */
+    public long until(Duration span, long since) {
+        return Math.max(0, span.toNanos() - (now() - since));
     }
 
     public long millisSince(long moment) {
@@ -165,13 +174,13 @@ public final class Clock {
      * others after the first quarter. So most elections begin early and have one candidate. The very beginning of the
      * range is left out, because followers that heard the leader last would still refuse their votes.
      */
-    public void armElection(boolean firstInLine) {
+    public void armElection(boolean firstInLine, long leaderHeard) {
         Duration min = timeout.min();
         long range = timeout.max().minus(min).toNanos(); // a Duration divides slowly, and this runs for each batch
         if (firstInLine) {
-            arm(between(min.plusNanos(range / 32), min.plusNanos(range / 8)));
+            arm(between(min.plusNanos(range / 32), min.plusNanos(range / 8)), leaderHeard);
         } else {
-            arm(between(min.plusNanos(range / 4), timeout.max()));
+            arm(between(min.plusNanos(range / 4), timeout.max()), leaderHeard);
         }
     }
 
@@ -224,23 +233,24 @@ public final class Clock {
         timers.cancel(Tick.ELECTION);
     }
 
-    public void startHeartbeat() {
-        timers.startTimerWithFixedDelay(Tick.HEARTBEAT, Tick.HEARTBEAT, timing.heartbeat());
+    public Ticker heartbeats() {
+        return heartbeats;
     }
 
-    public void stopHeartbeat() {
-        timers.cancel(Tick.HEARTBEAT);
-    }
-
-    public void startHello() {
-        timers.startTimerWithFixedDelay(Tick.HELLO, Tick.HELLO, timing.hello());
+    public Ticker hellos() {
+        return hellos;
     }
 
     private void arm(Duration wait) {
-        armedAt = now();
+        arm(wait, now());
+    }
+
+    private void arm(Duration wait, long since) {
+        long left = until(wait, since);
+        armedAt = since;
         armedWith = timeout.min();
-        electionDue = armedAt + wait.toNanos();
-        timers.startSingleTimer(Tick.ELECTION, Tick.ELECTION, wait);
+        electionDue = now() + left;
+        timers.startSingleTimer(Tick.ELECTION, Tick.ELECTION, Duration.ofNanos(left));
     }
 
     private Duration between(Duration low, Duration high) {

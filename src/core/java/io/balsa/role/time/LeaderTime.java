@@ -2,6 +2,7 @@ package io.balsa.role.time;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The log time of a leader: the time of the last entry before its election, plus the time since then. All values are in
@@ -46,18 +47,19 @@ public final class LeaderTime {
     }
 
     /**
-     * Returns whether the log needs an entry, because something expires now or too much time could be lost. A leader
-     * that has led for long writes seldom, and still loses at most half of any time to live.
+     * Returns the nanoseconds until the log may need an entry, because something expires or too much time could be
+     * lost. A leader that has led for long writes seldom, and still loses at most half of any time to live.
      *
      * @param expiry the log time of the next expiry
      * @param lastEntry the log time of the last entry
      */
-    public boolean needsEntry(long expiry, long lastEntry) {
+    public long untilEntry(long expiry, long lastEntry) {
         if (expiry == SessionMachine.NEVER || expiry <= lastEntry) {
-            return false;
+            return Ticker.NEVER;
         }
         long now = now();
         long silence = Math.min((now - atElection) / PARTS_OF_LEADERSHIP, (expiry - atLastRequest) / 2);
-        return expiry <= now || now - lastEntry >= Math.max(SHORTEST_SILENCE, Math.min(silence, LONGEST_SILENCE));
+        long due = Math.min(expiry, lastEntry + Math.max(SHORTEST_SILENCE, Math.min(silence, LONGEST_SILENCE)));
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(0, due - now));
     }
 }

@@ -73,8 +73,7 @@ final class MetricsTest {
                 new LocalShards(
                         SimSettings.usual(Tuning.ORDINARY)
                                 .of(NodeId.of("n"), SimEnvironment.configuration(List.of(NodeId.of("n")))),
-                        NodeShards.NONE,
-                        System::nanoTime));
+                        NodeShards.NONE));
         meters.answered("main", "GET", "/alive", "ok", Duration.ofMillis(3));
     }
 

@@ -252,7 +252,7 @@ public final class ShardedNode {
         ShardDisks disks = new Disks(own);
         Map<ShardSet, ShardMachine> machines = new HashMap<>();
         sets.forEach(set -> machines.put(set, code.of(set, histories)));
-        shards = new LocalShards(settings, new NodeShards(machines, zone, false), environment.runtime()::nanos);
+        shards = new LocalShards(settings, new NodeShards(machines, zone, false));
         Environment node = new Environment(
                 settings,
                 disks.open(settings.group()),

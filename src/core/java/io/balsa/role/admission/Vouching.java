@@ -1,0 +1,140 @@
+package io.balsa.role.admission;
+
+import io.balsa.InternalApi;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.Edition;
+import io.balsa.protocol.Local;
+import io.balsa.protocol.RaftMessage;
+import io.balsa.role.log.RaftLog;
+import io.balsa.role.peer.PeerLink;
+import io.balsa.role.peer.Presence;
+import io.balsa.role.state.Node;
+import io.balsa.role.state.Replica;
+import io.balsa.role.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets the server of a shard rest while the pulses of the nodes vouch for its peers. Every message starts the ticks
+ * again, and only a tick that has found no work ends them, so no handler has to remember to wake the server.
+ *
+ * <p>Only sound voters at format level 6 take part. Any other server, and the main group, sends and gets heartbeats and
+ * greetings at every interval.
+ */
+@InternalApi
+public final class Vouching {
+
+    private final Node node;
+    private final Optional<Presence> presence;
+    private final long start;
+    private final Map<NodeId, Local.PeerRow> rows = new TreeMap<>();
+    private Map<NodeId, Presence.Peer> accepted = Map.of();
+    private boolean hasLeader;
+
+    /** @param presence empty in the main group */
+    public Vouching(Node node, Optional<Presence> presence, LongSupplier random) {
+        this.node = node;
+        this.presence = presence;
+        this.start = presence.isPresent() ? Edition.first(random.getAsLong()).start() : 0;
+    }
+
+    /** Whether this server takes part. */
+    public boolean isOn() {
+        return presence.isPresent()
+                && node.configuration().formatLevel() >= FormatLevel.SIXTH
+                && node.memberStatus().isVoter()
+                && node.replica().eligibility(node.id()) == Replica.Eligibility.ELIGIBLE;
+    }
+
+    /** Returns the edition of a greeting that is made now; empty in the main group. */
+    Optional<Edition> edition() {
+        return presence.map(any -> new Edition(start, node.replica().greetingNumber()));
+    }
+
+    public void onRow(Local.PeerRow news) {
+        rows.put(news.peer(), news);
+        review();
+        rows.values().removeIf(known -> known.row().isEmpty());
+    }
+
+    /** Decides anew which peers are vouched for. Call it after each greeting. */
+    public void review() {
+        if (presence.isEmpty()) {
+            return;
+        }
+        boolean isOn = isOn();
+        accepted = new TreeMap<>();
+        for (PeerLink link : node.peers().all()) {
+            NodeId peer = link.peer();
+            boolean accepts = isOn && mayBeVouchedFor(peer);
+            link.vouch().update(Optional.ofNullable(rows.get(peer)), accepts, link.admitted(), new Edition(start, 0));
+            if (accepts) {
+                accepted.put(
+                        peer, new Presence.Peer(node.peers().addressOf(peer).orElseThrow(), link.admitted()));
+            }
+        }
+    }
+
+    /** Only greetings show that a member has moved. */
+    private boolean mayBeVouchedFor(NodeId peer) {
+        return node.configuration().isVoter(peer)
+                && !node.configuration().isSetBack(peer)
+                && node.peers().addresses().isUndisputed(peer);
+    }
+
+    /** A server without a leader also greets absent peers, which may be at other addresses. */
+    boolean needsGreeting(PeerLink link, Optional<Edition> own) {
+        return own.filter(link.vouch()::hasGreeting).isEmpty() && !(hasLeader && link.isAbsent());
+    }
+
+    /** Call it at the beginning of each tick for greetings. */
+    public void beforeTick(boolean hearsLeader) {
+        hasLeader = hearsLeader;
+        review();
+    }
+
+    /** Ends the ticks for greetings until there is work. */
+    public void afterTick(boolean hasGreeted) {
+        RaftLog log = node.log();
+        boolean isBusy = hasGreeted
+                || !hasLeader
+                || !isOn()
+                || node.history().hasUnsavedCommit()
+                || node.commitQueue().applied() < log.last().index();
+        node.clock()
+                .hellos()
+                .restFor(
+                        isBusy
+                                ? 0
+                                : node.peers()
+                                        .inUse()
+                                        .mapToLong(PeerLink::untilSilent)
+                                        .reduce(node.replica().untilWork(), Math::min));
+        if (node.clock().hellos().isResting()) {
+            presence.orElseThrow().restUntil(node.replica().news());
+        }
+    }
+
+    /**
+     * Starts the ticks that a message may have made necessary, and shows the new state to the node.
+     *
+     * @param follows the leader, while this server needs no heartbeats of it
+     */
+    public void afterMessage(RaftMessage message, boolean leads, Optional<NodeId> follows) {
+        Clock clock = node.clock();
+        if (message != Local.Tick.HEARTBEAT) {
+            clock.heartbeats().resume();
+        }
+        if (message != Local.Tick.HELLO && !clock.heartbeats().isResting()) {
+            clock.hellos().resume();
+        }
+        Presence shown = presence.orElseThrow();
+        if (!clock.hellos().isResting()) {
+            shown.endRest();
+        }
+        shown.show(new Presence.State(start, node.currentTerm(), node.commitIndex(), leads, follows, accepted));
+    }
+}

@@ -1,0 +1,48 @@
+package io.balsa.shard;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Starts the shards of a node a few at a time. A shard without a leader sends many messages, and hundreds of them would
+ * delay each other's elections. All nodes take the same order, so the replicas of a shard start together.
+ */
+final class ShardStarts {
+
+    private static final int AT_ONCE = 24;
+
+    /** A shard that has found no leader after so many heartbeat intervals holds up no other. */
+    private static final int PATIENCE = 50;
+
+    private final Deque<String> waiting = new ArrayDeque<>();
+    private final Map<String, Long> startedAt = new HashMap<>();
+    private final Consumer<String> start;
+    private long ticks;
+
+    ShardStarts(Consumer<String> start) {
+        this.start = start;
+    }
+
+    void add(String group) {
+        waiting.remove(group);
+        waiting.add(group);
+        proceed();
+    }
+
+    void tick(Predicate<String> knowsLeader) {
+        ticks++;
+        startedAt.entrySet().removeIf(one -> ticks - one.getValue() > PATIENCE || knowsLeader.test(one.getKey()));
+        proceed();
+    }
+
+    private void proceed() {
+        while (!waiting.isEmpty() && startedAt.size() < AT_ONCE) {
+            startedAt.put(waiting.element(), ticks);
+            start.accept(waiting.remove());
+        }
+    }
+}
