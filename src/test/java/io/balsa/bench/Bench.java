@@ -18,10 +18,7 @@ import picocli.CommandLine.Command;
             Loads.Closed.class,
             Loads.Open.class,
             Overload.class,
-            Failovers.Election.class,
-            Failovers.Handover.class,
-            Locks.class,
-            Watches.class,
+            Handover.class,
             Banks.class,
             WorkQueues.class,
             Recovery.class,
@@ -29,7 +26,7 @@ import picocli.CommandLine.Command;
             LargeStates.class,
             ShardGrowth.class,
             ShardFaults.class,
-            Idle.class
+            IdleShards.class
         },
         footer = {
             "",

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The tutorial's bank as a program would write it for speed: binary commands, and one map that is changed in place. */
+/** The tutorial's bank with binary commands. It does the same work on its map, so the two differ only in the typing. */
 final class BytesBank implements StateMachine {
     private static final byte[] PAID = {1};
     private static final byte[] UNPAID = {0};
@@ -36,12 +36,11 @@ final class BytesBank implements StateMachine {
         int payee = Long.BYTES + 1 + command[Long.BYTES];
         String from = new String(command, Long.BYTES + 1, command[Long.BYTES], StandardCharsets.UTF_8);
         String to = new String(command, payee, command.length - payee, StandardCharsets.UTF_8);
-        if (amount <= 0 || balances.getOrDefault(from, 0L) < amount) {
-            return UNPAID;
-        }
-        balances.merge(from, -amount, Long::sum);
-        balances.merge(to, amount, Long::sum);
-        return PAID;
+        Map<String, Long> next = new HashMap<>(balances);
+        boolean covered = amount > 0 && next.merge(from, -amount, Long::sum) >= 0;
+        next.merge(to, amount, Long::sum);
+        balances = covered ? next : balances;
+        return covered ? PAID : UNPAID;
     }
 
     @Override

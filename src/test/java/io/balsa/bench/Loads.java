@@ -16,8 +16,6 @@ import picocli.CommandLine.ParameterException;
  * has compiled the code.
  */
 abstract class Loads extends Measurement {
-    @Option(names = "--from", description = "Where the commands come from: ${COMPLETION-CANDIDATES}; default: client.")
-    private From from = From.CLIENT;
 
     @Option(names = "--size", paramLabel = "B", description = "Bytes of each command; default: 256.")
     private int size = 256;
@@ -66,16 +64,21 @@ abstract class Loads extends Measurement {
         @Option(names = "--rate", paramLabel = "R", description = "Commands per second; default: 1000.")
         private int rate = 1000;
 
+        @Option(
+                names = "--from",
+                description = "Where the commands come from: ${COMPLETION-CANDIDATES}; default: client.")
+        private From from = From.CLIENT;
+
+        @Override
+        From from() {
+            return from;
+        }
+
         @Override
         LoadSpec loadSpec(int size, int clients, Duration duration) {
             require(rate > 0, "--rate", "1 or more");
             return new LoadSpec(0, rate, size, clients, duration);
         }
-    }
-
-    @Override
-    final From from() {
-        return from;
     }
 
     @Override
@@ -85,7 +88,7 @@ abstract class Loads extends Measurement {
 
     @Override
     final void measure(LocalCluster cluster, CsvRow csvRow) throws IOException, LocalFailure {
-        require(clients > 0 && (clients == 1 || from == From.CLIENT), "--clients", "1, or more from clients");
+        require(clients > 0 && (clients == 1 || from() == From.CLIENT), "--clients", "1, or more from clients");
         require(parts > 0 && (parts == 1 || !syncs), "--parts", "1 or more, and 1 with --syncs, which ends the nodes");
         LoadSpec loadSpec = loadSpec(size, clients, Duration.ofSeconds(seconds));
         try (LoadSource loadSource = open(cluster)) {
@@ -119,7 +122,7 @@ abstract class Loads extends Measurement {
     }
 
     private LoadSource open(LocalCluster cluster) throws LocalFailure {
-        return from == From.INSIDE ? new InsideSource(cluster, folder()) : new ClientSource(cluster, clients);
+        return from() == From.INSIDE ? new InsideSource(cluster, folder()) : new ClientSource(cluster, clients);
     }
 
     static void fill(CsvRow csvRow, LoadSource.Outcome outcome, ProcessUsage used) {

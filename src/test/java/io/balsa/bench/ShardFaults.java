@@ -20,11 +20,11 @@ import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures three small nodes that have all shards: at rest, under a long load, and under faults. */
+/** Measures three small nodes that have all shards: under a long load, and under faults. */
 @Command(
         name = "shard-faults",
         mixinStandardHelpOptions = true,
-        description = "Shards on three nodes: idle, under a long load, beside a blocked one, and after kill -9.")
+        description = "Shards on three nodes: under a long load, beside a blocked one, and after kill -9.")
 final class ShardFaults implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int CORE = 1000;
@@ -55,7 +55,7 @@ final class ShardFaults implements Callable<Integer> {
         if (shards < 2
                 || shards > ShardSet.MAX_SHARDS
                 || IntStream.of(steady, seconds, turns).anyMatch(value -> value < 1)) {
-            throw new LocalFailure("choose 2 to 100 shards, and at least 1 for the other options");
+            throw new LocalFailure("choose 2 to 256 shards, and at least 1 for the other options");
         }
         // What bin/node.sh chooses under such a limit. It cannot see this one, which is set after the start.
         String flags = millicores < CORE ? "-XX:TieredStopAtLevel=1" : "";
@@ -63,8 +63,6 @@ final class ShardFaults implements Callable<Integer> {
         try (ProcessorLimit limit = new ProcessorLimit()) {
             cluster.limit(limit, millicores);
             ShardGrowth.print(cluster.measure(IN_FLIGHT_EACH * shards, steady));
-            cluster.idle(seconds);
-            print("shards-idle", cluster.idle(seconds) + " millicores each");
         }
         for (int turn = 0; turn < turns; turn++) {
             kill(cluster.nodes().iterator().next()); // always the same, so that the survivors stay warm

@@ -66,7 +66,7 @@ final class ShardGrowth implements Callable<Integer> {
         if (nodes < 3
                 || shards > ShardSet.MAX_SHARDS
                 || IntStream.of(shards, seconds, turns, Collections.min(loads)).anyMatch(value -> value < 1)) {
-            throw new LocalFailure("choose 3 or more nodes, 1 to 100 shards, and at least 1 for the other options");
+            throw new LocalFailure("choose 3 or more nodes, 1 to 256 shards, and at least 1 for the other options");
         }
         List<ShardedLoad> clusters = List.of(warm(3, 0), warm(3, shards), warm(nodes, shards));
         for (int turn = 1; turn <= turns; turn++) {

@@ -13,6 +13,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.it.fixture.ProcessorLimit;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.protocol.reply.ShardStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One cluster of {@link ShardGrowth} or {@link ShardFaults}, with an actor client in this process that writes
+ * One cluster of a benchmark of shards, with an actor client in this process that writes
  * to all its groups alike.
  */
 final class ShardedLoad {
@@ -132,6 +134,17 @@ final class ShardedLoad {
                 && leaders.stream().allMatch(node -> Collections.frequency(leaders, node) <= share);
     }
 
+    /** Returns the names of the shards that a node leads, as the main group knows them. That wakes no shard. */
+    List<String> ledBy(NodeProcess node) {
+        return Waiting.served(() ->
+                        cluster.connection().admin().administration().shards().list())
+                .shards()
+                .stream()
+                .filter(shard -> shard.leader().equals(Optional.of(node.id())))
+                .map(ShardStatus::group)
+                .toList();
+    }
+
     private Stream<ClusterStatus> statuses() {
         return groups.stream().map(group -> group.admin().status()).toList().stream()
                 .map(Waiting::join);
@@ -177,7 +190,7 @@ final class ShardedLoad {
         return Math.round((nodeMicros() - before) / 1e3 / seconds / nodes().size());
     }
 
-    private double nodeMicros() {
+    double nodeMicros() {
         return nodes().stream()
                 .map(ProcessUsage::of)
                 .mapToDouble(ProcessUsage::cpuMicros)

@@ -45,9 +45,13 @@ final class Crowd {
 
     private Figures measure(String order, Duration time) throws IOException, InterruptedException {
         Duration before = timeWithClients();
-        return Figures.ofLoad(
-                process.ask(order + " " + time.toMillis(), time),
-                timeWithClients().minus(before));
+        Duration ofServers = servers.processorTime();
+        String result = process.ask(order + " " + time.toMillis(), time);
+        double operations = Double.parseDouble(result.split(" ", 2)[0]);
+        return Figures.ofLoad(result, timeWithClients().minus(before))
+                .with(
+                        "servers alone us",
+                        servers.processorTime().minus(ofServers).toNanos() / 1e3 / operations);
     }
 
     private Duration timeWithClients() {

@@ -18,7 +18,11 @@ import picocli.CommandLine.Option;
  * Ends the leader again and again, and measures how long it takes until a command is carried out that was sent
  * afterwards.
  */
-abstract class Failovers extends Measurement {
+@Command(
+        name = "handover",
+        mixinStandardHelpOptions = true,
+        description = "Stops the leader in order (SIGTERM), again and again.")
+final class Handover extends Measurement {
     private static final int IN_FLIGHT = 16;
 
     @Option(
@@ -36,38 +40,13 @@ abstract class Failovers extends Measurement {
             description = "Seconds of work for the cluster before each time; default: 10.")
     private int use = 10;
 
-    /** Ends the leader's process, and does not wait until it has ended. */
-    abstract void endLeader(NodeProcess leader);
-
-    @Command(
-            name = "election",
-            mixinStandardHelpOptions = true,
-            description = "Kills the leader (kill -9), again and again.")
-    static final class Election extends Failovers {
-        @Override
-        void endLeader(NodeProcess leader) {
-            leader.process().destroyForcibly();
-        }
-    }
-
-    @Command(
-            name = "handover",
-            mixinStandardHelpOptions = true,
-            description = "Stops the leader in order (SIGTERM), again and again.")
-    static final class Handover extends Failovers {
-        @Override
-        void endLeader(NodeProcess leader) {
-            leader.terminate();
-        }
-    }
-
     @Override
-    final From from() {
+    From from() {
         return from;
     }
 
     @Override
-    final void measure(LocalCluster cluster, CsvRow csvRow) throws IOException, LocalFailure {
+    void measure(LocalCluster cluster, CsvRow csvRow) throws IOException, LocalFailure {
         if (cluster.nodes().size() < 3) {
             throw new LocalFailure("with fewer than 3 nodes no other leader can be elected");
         }
@@ -79,7 +58,7 @@ abstract class Failovers extends Measurement {
             cluster.awaitApplied(cluster.submit(command()).index());
             NodeProcess leader = cluster.node(cluster.awaitLeader(0).leader().orElseThrow());
             long endedAt = System.nanoTime();
-            endLeader(leader);
+            leader.terminate();
             awaitCommit(cluster, leader, "round-" + round);
             latencyRecorder.done(System.nanoTime() - endedAt);
             leader.awaitEnd();
