@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
+import io.balsa.client.delivery.Outcome;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
@@ -138,16 +139,30 @@ final class CallbackThread {
     }
 
     /** The result of a request on its way to the future of the program. */
-    private final class Answer<T> implements BiConsumer<T, Throwable> {
+    private final class Answer<T> implements BiConsumer<T, Throwable>, Consumer<Outcome<T>> {
         private final CompletableFuture<T> future = new Stage<>();
         private T value;
         private Throwable failure;
+
+        /** Set while this thread hands the request in. A refusal at that moment fails the future at once. */
+        private volatile Thread submitter;
 
         @Override
         public void accept(T result, Throwable problem) {
             value = result;
             failure = problem;
             add(this);
+        }
+
+        @Override
+        public void accept(Outcome<T> outcome) {
+            if (outcome instanceof Outcome.Done<T> done) {
+                accept(done.value(), null);
+            } else if (Thread.currentThread().equals(submitter)) {
+                future.completeExceptionally(OutcomeFuture.failure(outcome));
+            } else {
+                accept(null, OutcomeFuture.failure(outcome));
+            }
         }
 
         long bytes() {
@@ -176,6 +191,15 @@ final class CallbackThread {
     <T> CompletionStage<T> completing(CompletionStage<T> stage) {
         Answer<T> answer = new Answer<>();
         stage.whenComplete(answer);
+        return answer.future;
+    }
+
+    /** Submits a command, and returns a stage that this thread completes. */
+    CompletionStage<Applied> submit(RequestQueue queue, byte[] command) {
+        Answer<Applied> answer = new Answer<>();
+        answer.submitter = Thread.currentThread();
+        queue.submit(command, answer);
+        answer.submitter = null;
         return answer.future;
     }
 

@@ -102,7 +102,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     @Override
     public CompletionStage<Applied> submit(byte[] command) {
-        return runtime.beginForProgram(() -> runtime.requestQueue().submit(command));
+        return runtime.submitForProgram(command);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.Applied;
 import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.ShardSet;
@@ -120,6 +121,13 @@ public final class ConnectionRuntime {
                     + " raft.client.max-pending wait for their callbacks; submit less, or make the callbacks faster"));
         }
         return stageForProgram(request.get());
+    }
+
+    /** Does the same for a command, with one future instead of three. */
+    CompletionStage<Applied> submitForProgram(byte[] command) {
+        return callbacks.isEmpty() || callbacks.get().isFull()
+                ? beginForProgram(() -> requestQueue().submit(command))
+                : callbacks.get().submit(requestQueue(), command);
     }
 
     /**

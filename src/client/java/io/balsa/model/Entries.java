@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
 /**
  * Consecutive entries as one immutable block of bytes. The leader encodes them once.
@@ -56,8 +57,9 @@ public final class Entries implements Iterable<LogEntry> {
         }
         ByteBuffer out = ByteBuffer.allocate(bound);
         int[] starts = new int[entries.size() + 1];
+        CRC32C crc = new CRC32C();
         for (int i = 0; i < entries.size(); i++) {
-            EntryCodec.write(entries.get(i), out);
+            EntryCodec.write(entries.get(i), out, crc);
             starts[i + 1] = out.position();
         }
         Entries block = new Entries(exactly(out), starts, 0, entries.size());
@@ -88,9 +90,10 @@ public final class Entries implements Iterable<LogEntry> {
         ByteBuffer block = ByteBuffer.wrap(bytes);
         int[] starts = new int[16];
         int count = 0;
+        CRC32C crc = new CRC32C();
         for (int size = EntryCodec.sizeAt(block, 0); size > 0; size = EntryCodec.sizeAt(block, starts[count])) {
             int at = starts[count];
-            if (!EntryCodec.isIntactAt(block, at, size) || (count > 0 && !follows(block, at, starts[count - 1]))) {
+            if (!EntryCodec.isIntactAt(block, at, size, crc) || (count > 0 && !follows(block, at, starts[count - 1]))) {
                 break;
             }
             count++;

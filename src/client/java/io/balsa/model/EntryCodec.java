@@ -69,13 +69,13 @@ final class EntryCodec {
     }
 
     /** Writes the entry at the buffer's position and moves the position to its end. */
-    static void write(LogEntry entry, ByteBuffer out) {
+    static void write(LogEntry entry, ByteBuffer out, CRC32C crc) {
         int start = out.position();
         out.position(start + CHECKED_FROM);
         out.putLong(entry.index()).putLong(entry.term()).putLong(entry.time());
         writePayload(entry.payload(), out);
         out.putInt(start, out.position() - start);
-        out.putInt(start + 4, checksum(out.array(), start, out.position() - start));
+        out.putInt(start + 4, checksum(out.array(), start, out.position() - start, crc));
     }
 
     /** The size in the header of the entry at {@code at}, or 0 when it is too small or exceeds the buffer. */
@@ -92,9 +92,9 @@ final class EntryCodec {
      * Whether the checksum is right and the index and term are not negative. A valid checksum shows only that the bytes
      * have not changed, not that their writer was correct.
      */
-    static boolean isIntactAt(ByteBuffer in, int at, int size) {
+    static boolean isIntactAt(ByteBuffer in, int at, int size, CRC32C crc) {
         boolean possible = indexAt(in, at) >= 0 && termAt(in, at) >= 0;
-        return possible && in.getInt(at + 4) == checksum(in.array(), at, size);
+        return possible && in.getInt(at + 4) == checksum(in.array(), at, size, crc);
     }
 
     static long indexAt(ByteBuffer in, int at) {
@@ -135,8 +135,8 @@ final class EntryCodec {
         }
     }
 
-    private static int checksum(byte[] bytes, int start, int size) {
-        CRC32C crc = new CRC32C();
+    private static int checksum(byte[] bytes, int start, int size, CRC32C crc) {
+        crc.reset();
         crc.update(bytes, start + CHECKED_FROM, size - CHECKED_FROM);
         return (int) crc.getValue();
     }

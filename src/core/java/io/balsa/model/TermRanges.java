@@ -15,6 +15,7 @@ import java.util.TreeMap;
 @InternalApi
 public final class TermRanges {
     private final NavigableMap<Long, Long> termByFirstIndex = new TreeMap<>();
+    private EntryId base;
     private EntryId last;
 
     /**
@@ -22,11 +23,13 @@ public final class TermRanges {
      */
     public TermRanges(EntryId base) {
         termByFirstIndex.put(base.index(), base.term());
+        this.base = base;
         last = base;
     }
 
     public TermRanges(TermRanges other) {
         termByFirstIndex.putAll(other.termByFirstIndex);
+        base = other.base;
         last = other.last;
     }
 
@@ -36,8 +39,7 @@ public final class TermRanges {
 
     /** The id of the entry just before the first one. */
     public EntryId base() {
-        return new EntryId(
-                termByFirstIndex.firstKey(), termByFirstIndex.firstEntry().getValue());
+        return base;
     }
 
     /** The base, and then the first entry of each later term. */
@@ -48,7 +50,7 @@ public final class TermRanges {
     }
 
     public boolean covers(long index) {
-        return index >= termByFirstIndex.firstKey() && index <= last.index();
+        return index >= base.index() && index <= last.index();
     }
 
     /**
@@ -57,6 +59,9 @@ public final class TermRanges {
      * @throws Invariant.Violated when the index is not covered
      */
     public long termAt(long index) {
+        if (index >= termByFirstIndex.lastKey() && index <= last.index()) {
+            return last.term(); // the common case, without boxing
+        }
         Invariant.check(covers(index), "index %s is outside the log that ends at %s", index, last);
         return termByFirstIndex.floorEntry(index).getValue();
     }
@@ -105,6 +110,7 @@ public final class TermRanges {
                 last);
         termByFirstIndex.headMap(newBase.index(), true).clear();
         termByFirstIndex.put(newBase.index(), newBase.term());
+        base = newBase;
     }
 
     /**

@@ -24,9 +24,11 @@ public record WithheldReply(long bytes, long largest) {
     /** The replacement of the reply to the command with this number, if its reply was withheld. */
     public static Optional<WithheldReply> in(ClientReply.Submitted submitted, int number) {
         byte[] reply = submitted.replies()[number];
-        boolean withheld = submitted.statuses()[number] == Status.SETTLED && reply.length == LENGTH;
+        if (submitted.statuses()[number] != Status.SETTLED || reply.length != LENGTH) {
+            return Optional.empty();
+        }
         ByteBuffer sizes = ByteBuffer.wrap(reply);
-        return withheld ? Optional.of(new WithheldReply(sizes.getLong(), sizes.getLong())) : Optional.empty();
+        return Optional.of(new WithheldReply(sizes.getLong(), sizes.getLong()));
     }
 
     @Override

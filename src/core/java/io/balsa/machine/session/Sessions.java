@@ -338,11 +338,13 @@ public final class Sessions {
         holders.beforeChange(command.session());
         byte[] reply = machine.apply(index, now, command.session(), command.command());
         holders.afterChange(command.session());
-        Invariant.check(
-                reply != null,
-                "%s answered null to the command at index %s",
-                machine.code().getClass(),
-                index);
+        if (reply == null) {
+            Invariant.check(
+                    false,
+                    "%s answered null to the command at index %s",
+                    machine.code().getClass(),
+                    index);
+        }
         return reply;
     }
 }

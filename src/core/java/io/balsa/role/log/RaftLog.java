@@ -115,7 +115,7 @@ public final class RaftLog {
 
     /** The newest configuration in the log, committed or not (§6). */
     public Configuration configuration() {
-        return configurations.lastEntry().getValue();
+        return configurations.get(configurations.lastKey());
     }
 
     /** The index of the entry with the newest configuration; 0 while only the configured first members are known. */
