@@ -82,6 +82,8 @@ seeds() {
     longer EffectSeedsTest simulation.seeds=500
     longer DeadlineSeedsTest sim.deadlines=500
     longer ShardSeedsTest sim.shards=500
+    longer IdleSeedsTest sim.idle=1000
+    longer ResetSeedsTest sim.resets=1000
     longer SharedQuotaTest sim.quotas=100
     longer HttpClientSeedsTest sim.http.seeds=20000
     step schedules bin/schedules.sh --seeds 3000

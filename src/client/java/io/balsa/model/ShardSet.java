@@ -100,6 +100,11 @@ public record ShardSet(String name, int count, int replicas) {
         return count > MAX_AT_FIFTH_LEVEL;
     }
 
+    /** Returns what such a client is told. Its tools must not take the main group for the whole cluster. */
+    public ShardSet forFifthLevel() {
+        return needsSixthLevel() ? new ShardSet("upgrade-this-client", 1, replicas) : this;
+    }
+
     /** Returns the names of all groups, in the order of the shards. */
     public List<String> groups() {
         return IntStream.range(0, count).mapToObj(this::group).toList();

@@ -129,12 +129,17 @@ final class Follower extends Role {
         return new StatusReport(node, NAME, leader, hearsLeader());
     }
 
-    /** A read that waits needs heartbeats, because each of them repeats its question. */
     @Override
     Optional<NodeId> relyOnPulses() {
-        return leader.isPresent() && campaignTimer.relyOnPulses(leader.get()) && reads.isIdle()
-                ? leader
-                : Optional.empty();
+        return leader.isPresent() && campaignTimer.relyOnPulses(leader.get()) ? leader : Optional.empty();
+    }
+
+    @Override
+    boolean retryReads() {
+        if (campaignTimer.isLeaderVouchedFor()) {
+            reads.proceed(leader);
+        }
+        return !reads.isIdle();
     }
 
     /** Refuses the reads that wait for the leader, because this server no longer follows it. */

@@ -112,7 +112,7 @@ final class Leader extends Role implements Replica.Proposer {
                 .onMessage(
                         AdminRequest.class, Replica::handles, request -> answerAdmin(request, upkeep.handle(request)))
                 .onMessage(AdminRequest.GetBackup.class, request -> request.piece() == 0, stay(reads::onBackup))
-                .onMessageEquals(Local.Tick.HEARTBEAT, this::onHeartbeat) // §5.2, thesis §6.2
+                .onMessageEquals(Local.Tick.HEARTBEAT, this::onTick) // §5.2, thesis §6.2
                 .onMessage(Local.Abandoned.class, stay(upkeep::onAbandoned))
                 .onMessage(Local.Fetched.class, stay(replication::onFetched))
                 .onMessage(AppendEntries.Request.class, this::onOtherLeader)
@@ -284,11 +284,16 @@ final class Leader extends Role implements Replica.Proposer {
         }
     }
 
+    private Behavior<RaftMessage> onTick() {
+        return server.vouching().skips(node.clock().heartbeats()) ? this : onHeartbeat();
+    }
+
     /** Steps down when the leader has lost its majority (thesis §6.2), or sends heartbeats and checks timeouts. */
     private Behavior<RaftMessage> onHeartbeat() {
         boolean beats = !server.vouching().isOn()
                 || !reads.isIdle()
                 || !followers.needNoHeartbeat(replication.lease().needsPromises());
+
         followers.onTick(beats);
         if (beats && checkQuorum.isLost(followers.quorumHeard())) {
             finishPendingWork();

@@ -79,6 +79,11 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         return Optional.empty();
     }
 
+    /** Repeats or refuses the reads that no heartbeat does that for, and returns whether any is left. */
+    boolean retryReads() {
+        return false;
+    }
+
     /** The status of this server for operators. */
     abstract StatusReport report();
 
@@ -375,14 +380,19 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
     }
 
     private Behavior<RaftMessage> onHelloTick() {
-        server.vouching().beforeTick(hearsLeader());
         node.history().tick();
+        if (server.vouching().skips(node.clock().hellos())) {
+            return this;
+        }
+        server.vouching().beforeTick(hearsLeader());
         server.showPosition();
         node.otherHistories().tick(node.peers()::isMember);
         node.replica().tick();
         server.joining().tick();
         adaptElectionTimeout();
-        server.vouching().afterTick(server.greet());
+        boolean hasReads = retryReads();
+        boolean hasGreeted = server.greet();
+        server.vouching().afterTick(hasGreeted || hasReads);
         return this;
     }
 

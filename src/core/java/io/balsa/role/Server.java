@@ -91,11 +91,12 @@ final class Server {
     /** Begins to take part in the cluster, as a follower (§5.2). */
     Behavior<RaftMessage> start() {
         environment.observer().recovered(new NodeInspection(node, view::role));
+        vouching.review();
         showPosition();
         node.clock().hellos().start();
         greet();
         node.recorder().started(node.configuration());
-        return node.recorder().observe(Follower.started(this), this::afterMessage);
+        return node.recorder().observe(Follower.started(this), vouching::beforeMessage, this::afterMessage);
     }
 
     void enter(Role next) {

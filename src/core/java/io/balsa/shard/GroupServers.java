@@ -69,7 +69,13 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
             Settings settings = GroupSettings.ofMain(node.settings());
             return RaftNode.create(
                     ofMain(settings),
-                    hostingOfMain(dispatchers.apply(settings.group()), stored().find(found), listener));
+                    hostingOfMain(
+                            dispatchers.apply(settings.group()),
+                            stored().find(shard -> {
+                                shards.onFound(shard.group());
+                                found.accept(shard);
+                            }),
+                            listener));
         });
     }
 

@@ -23,7 +23,7 @@ final class LocalShard {
     private final LocalShards all;
     private final String group;
     private final NodeView view = new NodeView();
-    private final Presence presence = new Presence();
+    private final Presence presence;
     private final RaftEventCounts events = new RaftEventCounts();
     private volatile Assignment saved;
     private volatile Optional<Reported> last = Optional.empty();
@@ -36,6 +36,7 @@ final class LocalShard {
 
     LocalShard(LocalShards all, Assignment saved) {
         this.all = all;
+        this.presence = new Presence(all.news());
         this.group = saved.group();
         this.saved = saved;
     }
@@ -110,11 +111,11 @@ final class LocalShard {
     /** Returns a test of whether the node has learned something since this call that a resting server must act on. */
     BooleanSupplier newsFromNowOn(boolean needsClocks) {
         Assignment known = saved;
-        long code = all.codeChanges();
-        long clocks = all.clockChanges();
+        long code = all.news().codeChanges();
+        long clocks = all.news().clockChanges();
         return () -> !Objects.equals(saved, known)
-                || all.codeChanges() != code
-                || (needsClocks && all.clockChanges() != clocks)
+                || all.news().codeChanges() != code
+                || (needsClocks && all.news().clockChanges() != clocks)
                 || successor().isPresent();
     }
 

@@ -21,14 +21,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** The shards that run in this process, and what its main group knows of all others. Any thread may read it. */
 @InternalApi
 public final class LocalShards {
-    /** A clock that has moved by more milliseconds may change the date of a shard. */
-    private static final long CLOCK_STEP = 125;
 
     private final Settings settings;
     private final NodeShards declared;
@@ -37,10 +34,9 @@ public final class LocalShards {
     private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private final KeptFolders keptFolders = new KeptFolders();
+    private final NodeNews news = new NodeNews();
     private final Map<Resource, NodeQuota> quotas = new EnumMap<>(Resource.class);
-    private final AtomicLong codeChanges = new AtomicLong();
-    private final AtomicLong clockChanges = new AtomicLong();
-    private volatile Map<NodeId, Long> clockOffsets = Map.of();
+
     private volatile ShardMap map = ShardMap.EMPTY;
 
     /** The shards that have last settled on other nodes. A folder of one may be of an abandoned history. */
@@ -136,23 +132,13 @@ public final class LocalShards {
                         .toList()));
     }
 
-    /** How often the code of all nodes has become known, which may allow a new version. */
-    long codeChanges() {
-        return codeChanges.get();
+    /** Notes a folder whose server may have to wait for its start. */
+    void onFound(String group) {
+        quotas.values().forEach(quota -> quota.found(group));
     }
 
-    /** How often the wall clock of a node has moved against the monotonic clock. */
-    long clockChanges() {
-        return clockChanges.get();
-    }
-
-    /** See {@link Pulses#clockOffsets}. */
-    void noteClocks(Map<NodeId, Long> offsets) {
-        if (offsets.entrySet().stream()
-                .anyMatch(one -> Math.abs(one.getValue() - clockOffsets.getOrDefault(one.getKey(), 0L)) > CLOCK_STEP)) {
-            clockOffsets = offsets;
-            clockChanges.incrementAndGet();
-        }
+    NodeNews news() {
+        return news;
     }
 
     KeptFolders keptFolders() {
@@ -177,7 +163,7 @@ public final class LocalShards {
         if (declared.sets().stream()
                 .anyMatch(set -> newest.codeOfAll(set).isPresent()
                         && !newest.codeOfAll(set).equals(before.codeOfAll(set)))) {
-            codeChanges.incrementAndGet();
+            news.countCodeChange();
         }
         newest.leaders().forEach((group, leader) -> leader.position()
                 .ifPresent(known -> positions.merge(group, known, LocalShards::later)));

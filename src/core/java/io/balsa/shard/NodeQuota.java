@@ -56,7 +56,11 @@ final class NodeQuota implements QuotaPool {
                 new ConcurrentHashMap<>());
         Map<String, Long> expected = sizesOn(node.nodeId(), cluster);
         running.forEach(group -> expected.putIfAbsent(group, 0L));
-        ledger.expect(expected);
+        ledger.expect(expected, sizes.keySet());
+    }
+
+    void found(String group) {
+        ledger.found(group);
     }
 
     private Map<String, Long> sizesOn(NodeId member, Cluster known) {

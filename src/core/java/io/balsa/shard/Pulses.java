@@ -34,7 +34,7 @@ final class Pulses {
 
     private final Environment node;
     private final ActorContext<RaftMessage> context;
-    private final BiConsumer<String, RaftMessage> shards;
+    private final BiConsumer<String, Local.PeerRow> shards;
     private final Map<NodeId, PulseLink> links = new TreeMap<>();
     private final Map<String, Presence.State> states = new TreeMap<>();
 
@@ -46,8 +46,8 @@ final class Pulses {
     private boolean waitedAfterPause;
     private long majorityDelay;
 
-    /** @param shards gives a message to the server of a group, if one runs */
-    Pulses(Environment node, ActorContext<RaftMessage> context, BiConsumer<String, RaftMessage> shards) {
+    /** @param shards gives a row to the server of a group, if one runs */
+    Pulses(Environment node, ActorContext<RaftMessage> context, BiConsumer<String, Local.PeerRow> shards) {
         this.node = node;
         this.context = context;
         this.shards = shards;
@@ -77,6 +77,7 @@ final class Pulses {
     Map<NodeId, Long> clockOffsets() {
         Map<NodeId, Long> offsets = new TreeMap<>();
         links.forEach((peer, link) -> offsets.put(peer, link.contact().clockOffset()));
+        offsets.keySet().removeIf(peer -> !links.get(peer).isHeard());
         offsets.put(
                 node.settings().nodeId(),
                 node.wallMillis().getAsLong()

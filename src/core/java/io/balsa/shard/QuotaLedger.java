@@ -3,8 +3,10 @@ package io.balsa.shard;
 import io.balsa.protocol.QuotaOffer.Room;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,6 +29,9 @@ final class QuotaLedger {
 
     private final long limit;
     private final Map<String, Account> accounts = new HashMap<>();
+
+    /** The groups with a folder here whose sizes are not known yet. They may hold all the room that seems free. */
+    private final Set<String> unknown = new HashSet<>();
 
     /** Empty after each change of an account. */
     private Optional<Totals> totals = Optional.empty();
@@ -69,7 +74,8 @@ final class QuotaLedger {
     }
 
     /** Names all groups that this node has or is to get. Their sizes count until their servers here give theirs. */
-    synchronized void expect(Map<String, Long> sizes) {
+    synchronized void expect(Map<String, Long> sizes, Set<String> reported) {
+        unknown.removeIf(group -> reported.contains(group) || !sizes.containsKey(group));
         totals = Optional.empty();
         accounts.keySet().retainAll(sizes.keySet());
         sizes.forEach((group, size) -> {
@@ -82,6 +88,7 @@ final class QuotaLedger {
     synchronized Room offer(String group, long used, long demand, long inForce) {
         Account own = account(group);
         totals = totals.filter(any -> own.used == used && own.inForce == inForce && own.demand == demand);
+        unknown.remove(group);
         own.hasServer = true;
         own.used = used;
         own.inForce = inForce;
@@ -105,7 +112,12 @@ final class QuotaLedger {
         long base = counted(own.used, limit, accounts.size());
         long wanted = base + headroom(own.offered - base, own.demand, Math.max(0, totals().free()));
         long most = Math.max(Math.max(own.inForce, own.offered), own.reserved() + totals().unreserved());
-        return Math.max(1, Math.min(wanted, most));
+        return Math.max(1, Math.min(wanted, unknown.isEmpty() || own.inForce == 0 ? most : own.inForce));
+    }
+
+    /** Notes a folder that the node has found at its start. */
+    synchronized void found(String group) {
+        unknown.add(group);
     }
 
     private long reachable() {

@@ -1,5 +1,6 @@
 package io.balsa.shard;
 
+import io.balsa.model.NodeId;
 import io.balsa.model.ShardOrder;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
@@ -34,8 +35,8 @@ final class RunningShard {
         return local.order();
     }
 
-    boolean knowsLeader() {
-        return local.view().leader().isPresent();
+    Optional<NodeId> leader() {
+        return local.view().leader();
     }
 
     void tell(RaftMessage message) {
@@ -69,9 +70,11 @@ final class RunningShard {
         return shown;
     }
 
-    void wakeForNews() {
+    /** Returns whether the server is awake afterwards. */
+    boolean wakeForNews() {
         if (!hasMail && local.presence().mustWake()) {
             tell(Local.Tick.HELLO);
         }
+        return hasMail || !local.presence().isResting();
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.PreVote;
 import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
@@ -53,6 +54,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
 
     private final Set<String> removed = new HashSet<>();
     private final ShardStarts starts = new ShardStarts(this::start);
+    private final Outages outages = new Outages(running);
     private final Pulses pulses;
     private long ticks;
 
@@ -63,7 +65,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
 
     private ShardHost(ActorContext<Object> context, ActorContext<RaftMessage> ofLinks, GroupServers servers) {
         super(context);
-        this.pulses = new Pulses(servers.node(), ofLinks, this::tellIfRunning);
+        this.pulses = new Pulses(servers.node(), ofLinks, outages::onRow);
         this.servers = servers;
         this.declared = Set.copyOf(servers.shards().declared().groups());
         this.main = context.spawn(
@@ -91,6 +93,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
+                .onMessage(PreVote.Request.class, this::onPreVote)
                 .onMessage(Rpc.class, rpc -> route(rpc.sender().group(), rpc))
                 .onMessage(
                         ClientRequest.class, request -> route(request.target().group(), request))
@@ -124,8 +127,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
         return this;
     }
 
-    private void tellIfRunning(String group, RaftMessage message) {
-        Optional.ofNullable(running.get(group)).ifPresent(shard -> shard.tell(message));
+    private Behavior<Object> onPreVote(PreVote.Request request) {
+        outages.tell(request.sender().group());
+        return route(request.sender().group(), request);
     }
 
     private Behavior<Object> onPulse(Pulse pulse) {
@@ -147,10 +151,18 @@ public final class ShardHost extends AbstractBehavior<Object> {
             }
         });
         pulses.tick();
-        starts.tick(group -> running.containsKey(group) && running.get(group).knowsLeader());
+        outages.tick(patience);
+        starts.tick(
+                patience,
+                group -> running.containsKey(group)
+                        && running.get(group).leader().isPresent());
         if (++ticks % Math.max(1, timing.hello().toNanos() / interval) == 0) {
-            servers.shards().noteClocks(pulses.clockOffsets());
-            running.values().forEach(RunningShard::wakeForNews);
+            servers.shards().news().noteHeard(pulses.clockOffsets());
+            int awake = 0;
+            for (RunningShard shard : running.values()) {
+                awake += shard.wakeForNews() ? 1 : 0;
+            }
+            servers.shards().news().noteAwake(awake);
         }
         return this;
     }
@@ -158,9 +170,12 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private Behavior<Object> onConnectionClosed(Local.ConnectionClosed closed) {
         main.tell(closed);
         pulses.onConnectionClosed(closed);
-        if (servers.shards().map().members().values().stream().anyMatch(closed::concerns)) {
-            running.values().forEach(server -> server.tell(closed));
-        }
+        servers.shards().map().members().forEach((node, address) -> {
+            if (closed.concerns(address)) {
+                outages.onConnectionClosed(node, closed);
+            }
+        });
+        outages.proceed();
         return this;
     }
 
@@ -172,8 +187,10 @@ public final class ShardHost extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onCommitted(ShardMap map) {
-        if (!map.sharding().equals(followed.sharding()) || !map.members().equals(followed.members())) {
-            followed = map;
+        boolean isNew =
+                !map.sharding().equals(followed.sharding()) || !map.members().equals(followed.members());
+        followed = map; // even an equal one, because the same objects compare faster
+        if (isNew) {
             places = map.sharding().shards();
             map.sharding().removed().forEach(this::discard);
             map.sharding().layouts().forEach(set -> assign(map, set));

@@ -178,6 +178,7 @@ final class ShardLayouts implements Placement {
     @Override
     public void tick(List<Alarm> raised) {
         freshSizes.onRound();
+        host.shards().news().noteLevelOfMain(node.configuration().formatLevel());
         isDue = host.declaresShards() || !newest().equals(Sharding.NONE);
         if (!isDue) {
             return;
@@ -191,9 +192,9 @@ final class ShardLayouts implements Placement {
                 List.copyOf(unplaced),
                 host.shards().keptFolders().alarm());
         if (!followed.equals(Optional.of(round))) {
-            followed = Optional.of(round);
             follow(round.map());
         }
+        followed = Optional.of(round);
         unplaced.clear();
         host.listener().accept(round.map());
     }
@@ -288,6 +289,7 @@ final class ShardLayouts implements Placement {
     private Optional<Sharding> moving() {
         ShardMap map = map();
         if (map.equals(settled)) {
+            settled = map;
             return Optional.empty();
         }
         Optional<Sharding> next = Optional.of(moves.advanced(map)).filter(advanced -> !advanced.equals(newest()));

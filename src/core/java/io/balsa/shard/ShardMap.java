@@ -91,9 +91,15 @@ public record ShardMap(
         Map<String, ShardLayout.Shard> shards = sharding.shards();
         return sharding.sets().stream()
                 .flatMap(set -> set.groups().stream()
-                        .filter(group ->
-                                status(group, shards.get(group)).replicas() < Math.min(set.replicas(), possible)))
+                        .filter(group -> replicasOf(group, shards.get(group)) < Math.min(set.replicas(), possible)))
                 .toList();
+    }
+
+    private int replicasOf(String group, ShardLayout.Shard shard) {
+        ShardReport report = leaders.get(group);
+        return report != null && report.silent().isEmpty()
+                ? report.voters().size()
+                : status(group, shard).replicas();
     }
 
     /** Returns the zones that are known, with an empty text for none, in a map that the caller may change. */

@@ -13,10 +13,13 @@ import java.util.function.Predicate;
  */
 final class ShardStarts {
 
-    private static final int AT_ONCE = 24;
+    private static final int AT_ONCE = 16;
 
-    /** A shard that has found no leader after so many heartbeat intervals holds up no other. */
-    private static final int PATIENCE = 50;
+    /** A shard that has found no leader after so many election timeouts holds up no other. */
+    private static final int PATIENCE = 4;
+
+    /** The first ticks do not count, because a cold node is slow before it has measured any delay. */
+    private static final int COLD = 100;
 
     private final Deque<String> waiting = new ArrayDeque<>();
     private final Map<String, Long> startedAt = new HashMap<>();
@@ -33,9 +36,13 @@ final class ShardStarts {
         proceed();
     }
 
-    void tick(Predicate<String> knowsLeader) {
+    /** @param timeout the election timeout in force, in ticks */
+    void tick(long timeout, Predicate<String> knowsLeader) {
         ticks++;
-        startedAt.entrySet().removeIf(one -> ticks - one.getValue() > PATIENCE || knowsLeader.test(one.getKey()));
+        startedAt
+                .entrySet()
+                .removeIf(one ->
+                        ticks - Math.max(one.getValue(), COLD) > PATIENCE * timeout || knowsLeader.test(one.getKey()));
         proceed();
     }
 

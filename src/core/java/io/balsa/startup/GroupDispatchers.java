@@ -12,12 +12,14 @@ import java.util.Map;
 
 /**
  * Gives each Raft group of a process a server's three dispatchers, so that a slow sync or state machine delays no other
- * group. Each state machine keeps a thread of its own. The shards share two elastic pools for their raft actors and
+ * group. Each state machine keeps a thread of its own. The shards share two growing pools for their raft actors and
  * journals, unless {@link SharedThreads} leaves those dispatchers alone.
  */
 @InternalApi
 public final class GroupDispatchers {
     private static final String OF_ALL_SHARDS = "balsa-shards.";
+    private static final String QUEUE = "pekko.remote.artery.advanced.outbound-message-queue-size";
+    private static final int MESSAGES_OF_SHARD = 16;
 
     private GroupDispatchers() {}
 
@@ -43,13 +45,19 @@ public final class GroupDispatchers {
             if (three.hasPath(name + ".sharing")) {
                 added.put(
                         OF_ALL_SHARDS + name,
-                        three.getObject(name).withValue("elastic", ConfigValueFactory.fromAnyRef(true)));
+                        three.getObject(name).withValue("for-all-shards", ConfigValueFactory.fromAnyRef(true)));
                 ofShard = ofShard.withValue(name, ConfigValueFactory.fromAnyRef(OF_ALL_SHARDS + name));
             }
         }
         for (String group : groups) {
             added.put(section(group), ofShard.root());
         }
-        return config.withFallback(ConfigFactory.parseMap(added));
+        return withRoomFor(groups.size(), config.withFallback(ConfigFactory.parseMap(added)));
+    }
+
+    /** All groups share Artery's queue to a peer, which drops pulses and votes too when it is full. */
+    private static Config withRoomFor(int shards, Config config) {
+        return config.withValue(
+                QUEUE, ConfigValueFactory.fromAnyRef(Math.max(config.getInt(QUEUE), MESSAGES_OF_SHARD * shards)));
     }
 }

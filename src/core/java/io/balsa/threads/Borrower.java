@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * waiting tasks back to their pools, and replaces the thread in its pool while a borrowed task keeps it.
  */
 final class Borrower {
-    private static final ScheduledExecutorService TIMER =
+    static final ScheduledExecutorService TIMER =
             OwnThreads.endingWhenIdle(new ScheduledThreadPoolExecutor(1, OwnThreads.named("balsa-thread-watch")));
 
     /** The timer goes on watching a thread that borrows so many tasks between checks, to save waking the timer. */

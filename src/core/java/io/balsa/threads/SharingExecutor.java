@@ -12,17 +12,17 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
 @InternalApi
 public final class SharingExecutor extends ExecutorServiceConfigurator {
     private final int threads;
-    private final boolean isElastic;
+    private final boolean isOfShards;
     private final Sharing sharing;
 
     /**
-     * @param dispatcher has the size of the pool in {@code thread-pool-executor} unless it is {@code elastic},
+     * @param dispatcher has the size of the pool in {@code thread-pool-executor} unless it is {@code for-all-shards},
      *     and its kind in {@code sharing}
      */
     public SharingExecutor(Config dispatcher, DispatcherPrerequisites prerequisites) {
         super(dispatcher, prerequisites);
         this.threads = size(dispatcher.getConfig("thread-pool-executor"));
-        this.isElastic = dispatcher.hasPath("elastic");
+        this.isOfShards = dispatcher.hasPath("for-all-shards");
         this.sharing = dispatcher.getEnum(Sharing.class, "sharing");
     }
 
@@ -49,8 +49,12 @@ public final class SharingExecutor extends ExecutorServiceConfigurator {
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
         ThreadFactory named =
                 factory instanceof MonitorableThreadFactory pekko ? pekko.withName(pekko.name() + "-" + id) : factory;
-        return () -> isElastic
-                ? new SharingPool(sharing, named, Borrower.Limits.USUAL)
-                : new SharingPool(threads, sharing, named, Borrower.Limits.USUAL);
+        if (!isOfShards) {
+            return () -> new SharingPool(threads, sharing, named, Borrower.Limits.USUAL);
+        }
+        int few = Math.max(2, Runtime.getRuntime().availableProcessors());
+        return () -> sharing == Sharing.LENDS
+                ? new GrowingPool(few, sharing, named, Borrower.Limits.USUAL)
+                : new SharingPool(sharing, named, Borrower.Limits.USUAL);
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A pool whose threads borrow tasks from idle pools, instead of waking them. */
-final class SharingPool extends ThreadPoolExecutor {
+class SharingPool extends ThreadPoolExecutor {
     private static final ThreadLocal<Borrower> BORROWER = new ThreadLocal<>();
 
     /** An elastic pool ends a thread that has had no task for so many seconds. */
@@ -52,7 +52,7 @@ final class SharingPool extends ThreadPoolExecutor {
 
     /** A busy pool need not be woken, and works beside the borrower. */
     private boolean isIdleFor(Borrower borrower) {
-        return isElastic || unfinished.get() == (borrower.belongsTo(this) ? 1 : 0);
+        return unfinished.get() == (borrower.belongsTo(this) ? 1 : 0);
     }
 
     /** Runs a task on a thread of this pool. */

@@ -33,7 +33,7 @@ final class Thesis6_4_1_LeasesTest {
     /** "Once the leader's heartbeats were acknowledged by a majority", it answers "without any communication". */
     @Test
     void aLeaseReadNeedsNoRound() {
-        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle();
+        Cluster cluster = withLease();
         cluster.awaitAnswer(cluster.submitTo(S1, "a"));
         cluster.silence(S1, S2).silence(S1, S3);
 
@@ -48,7 +48,7 @@ final class Thesis6_4_1_LeasesTest {
     /** "The lease would extend to start + election timeout / clock drift bound", and no further. */
     @Test
     void aLeaseRunsOut() {
-        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle();
+        Cluster cluster = withLease();
         cluster.silence(S1, S2).silence(S1, S3);
 
         cluster.runFor(Duration.ofMillis(180));
@@ -68,7 +68,7 @@ final class Thesis6_4_1_LeasesTest {
      */
     @Test
     void noOtherLeaderIsElectedWhileTheLeaseHolds() {
-        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle().partition(S1);
+        Cluster cluster = withLease().partition(S1);
         Duration cutAt = cluster.now();
         cluster.until(
                 () -> cluster.roleOf(S2).equals("Leader") || cluster.roleOf(S3).equals("Leader"), "another leads");
@@ -121,7 +121,7 @@ final class Thesis6_4_1_LeasesTest {
     /** Even when the transfer fails, because the other server may still take over at any time. */
     @Test
     void aLeaderThatHasAskedAnotherToTakeOverHasNoLease() {
-        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle();
+        Cluster cluster = withLease();
         List<TimeoutNow> requests = new ArrayList<>();
         cluster.onEach(TimeoutNow.class, request -> {
             requests.add(request);
@@ -139,9 +139,11 @@ final class Thesis6_4_1_LeasesTest {
     /** A leader does not know what is committed before an entry of its own term is (§8). */
     @Test
     void noLeaseBeforeTheNoOpOfTheTermIsCommitted() {
-        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle();
+        Cluster cluster = withLease();
         cluster.awaitAnswer(cluster.submitTo(S1, "a"));
         cluster.crash(S1).elect(S2);
+        cluster.query(S2, Consistency.LEASE);
+        cluster.runFor(Duration.ofMillis(60));
         long read = cluster.query(S2, Consistency.LEASE);
 
         cluster.runFor(Duration.ofMillis(150));
@@ -154,7 +156,7 @@ final class Thesis6_4_1_LeasesTest {
     /** After a pause the process reads the clock again before it answers. */
     @Test
     void aPausedLeaderHasNoLease() {
-        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle();
+        Cluster cluster = withLease();
         cluster.pause(S1, Duration.ofSeconds(2));
         long read = cluster.query(S1, Consistency.LEASE);
         cluster.runFor(Duration.ofSeconds(1));
@@ -166,5 +168,12 @@ final class Thesis6_4_1_LeasesTest {
 
     private static String words(ClientReply answer) {
         return new String(((Queried) answer).answers()[0], StandardCharsets.UTF_8);
+    }
+
+    /** The first lease read makes the leader ask for promises. */
+    private static Cluster withLease() {
+        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle();
+        cluster.awaitAnswer(cluster.query(S1, Consistency.LEASE));
+        return cluster;
     }
 }

@@ -30,6 +30,8 @@ final class GrowingMessagesTest {
     /** The fields that the first released version does not send. Each has an Optional type. */
     private static final Set<String> ADDED = Set.of(
             "Hello.formats",
+            "Hello.edition",
+            "AppendEntries$Request.noLease",
             "Hello.replica",
             "Hello.replica.digests.leftOut",
             "Hello.replica.machines",

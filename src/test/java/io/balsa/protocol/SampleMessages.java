@@ -26,7 +26,20 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** One message of each kind that crosses the wire, with references to actors of one system. */
-final class SampleMessages {
+public final class SampleMessages {
+
+    public static final Pulse PULSE = new Pulse(
+            "c",
+            NodeId.of("n1"),
+            NodeId.of("n2"),
+            "h:1",
+            5,
+            6,
+            true,
+            new Hello.Stamp(-5, 900, 100, 600, 20, 170),
+            9,
+            new Edition.Changes(new Edition(3, 4), 2, Edition.NONE),
+            List.of(new Pulse.Row("accounts-7", 7, 3, 9, true, false, new Edition(5, 1))));
     private static final List<NodeId> NODES = List.of(NodeId.of("n1"));
     private static final ShardReport REPORT = new ShardReport(
             "accounts-7",
@@ -105,7 +118,7 @@ final class SampleMessages {
 
     private List<Object> rpcs() {
         return List.of(
-                new AppendEntries.Request(SENDER, 3, LAST, BYTES, 5, 9),
+                new AppendEntries.Request(SENDER, 3, LAST, BYTES, 5, 9, Optional.of(true)),
                 new AppendEntries.Response(SENDER, 3, 9, false, LAST, 0, EntryId.NONE),
                 new RequestVote.Request(SENDER, 3, LAST, true),
                 new RequestVote.Response(SENDER, 3, true),
@@ -187,7 +200,9 @@ final class SampleMessages {
                         Optional.empty(),
                         Optional.of(replica),
                         Optional.of(new Hello.Standing(false, true, List.of("n1"))),
-                        Optional.of(new Hello.Stamp(-5, 900, 300, 600, 20, 170))),
+                        Optional.of(new Hello.Stamp(-5, 900, 300, 600, 20, 170)),
+                        Optional.of(new Edition(7, 2))),
+                PULSE,
                 new AdminRequest.Verify(TARGET, 1, probe()),
                 new AdminRequest.Skip(TARGET, 1, probe(), 9),
                 new AdminReply.Begun(1, 9, Optional.of(AdminReply.Begun.Refusal.REFUSED), "why"));

@@ -13,6 +13,7 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.model.RemovedSet;
+import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.model.SkipCause;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,6 +120,22 @@ final class EntryFormatsTest {
         int without = block(List.of(new Payload.Reconfigure(plain))).toByteArray().length;
         assertThat(Arrays.copyOfRange(bytes, without, bytes.length))
                 .containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 0xAC, 2, 5, 1, 1, 'a', 2, 3, 1);
+    }
+
+    /** A client of 1.1.0 would fail on the count. */
+    @Test
+    void aSetOfMoreThanAHundredShardsFollowsAllThatOlderClientsRead() {
+        Configuration plain = Configuration.of(Map.of(NodeId.of("n"), "h")).atFormatLevel(FormatLevel.SIXTH);
+        ShardLayout large = ShardLayout.founding(
+                new ShardSet("a", 256, 3), Collections.nCopies(256, List.of(NodeId.of("n"))), new TreeMap<>());
+        Payload placed = new Payload.Reconfigure(plain.with(Decisions.NONE.with(Sharding.NONE.placing(large))));
+
+        byte[] bytes = block(List.of(placed)).toByteArray();
+
+        int without = block(List.of(new Payload.Reconfigure(plain))).toByteArray().length;
+        assertThat(Arrays.copyOfRange(bytes, without, bytes.length))
+                .startsWith(0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 'a', 0x80, 2, 3);
+        assertThat(Entries.decode(bytes).entry(1).payload()).isEqualTo(placed);
     }
 
     @Test

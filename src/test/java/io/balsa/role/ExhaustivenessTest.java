@@ -19,6 +19,7 @@ import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Rpc;
+import io.balsa.protocol.SampleMessages;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.AdminReply;
@@ -145,6 +146,9 @@ final class ExhaustivenessTest {
                 new AdminRequest.MoveShards(TARGET, 1, operator.getRef(), List.of(), List.of(), false),
                 new Local.Digested(Digests.NONE, 0),
                 Local.Blocked.NO_MORE,
+                SampleMessages.PULSE,
+                new Local.PeerRow(N2, Optional.empty(), null),
+                new Local.ConnectionClosed("pekko://raft@127.0.0.1:7999"),
                 new Local.Abandoned(List.of()),
                 new Local.SkippedCommandApplied(0, 0),
                 new Local.StoreDamaged(-1, new IllegalStateException("of a state that was replaced")),

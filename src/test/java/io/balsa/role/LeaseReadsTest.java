@@ -41,6 +41,7 @@ final class LeaseReadsTest {
     @Test
     void countsFromTheMomentTheRoundWasSentNotFromItsAnswer() {
         leadAndCommit();
+        beginToUseLeases();
         server.pass(100);
         long round = lastRound();
         server.pass(300);
@@ -61,6 +62,7 @@ final class LeaseReadsTest {
         server.close();
         server = new ServerHarness(5);
         leadAndCommit();
+        beginToUseLeases();
         server.pass(450);
         answer(N2, lastRound());
 
@@ -116,6 +118,15 @@ final class LeaseReadsTest {
         }
         assertThat(((Rejected) client.receiveMessage()).reason()).isEqualTo(Reason.NOT_LEADER);
         assertThat(server.role()).isEqualTo(Leader.NAME);
+    }
+
+    private void beginToUseLeases() {
+        query();
+        server.status();
+        long round = lastRound();
+        answer(N2, round);
+        answer(N3, round);
+        assertThat(client.receiveMessage()).isInstanceOf(Queried.class);
     }
 
     private void leadAndCommit() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ final class QuotaLedgerTest {
 
     @BeforeEach
     void expectTwoGroups() {
-        ledger.expect(Map.of("main", 0L, "a-0", 0L));
+        ledger.expect(Map.of("main", 0L, "a-0", 0L), Set.of());
     }
 
     @Test
@@ -41,7 +42,7 @@ final class QuotaLedgerTest {
 
     @Test
     void aShardThatIsYetToComeHasItsRoomReserved() {
-        ledger.expect(Map.of("main", 0L, "a-0", 900_000L));
+        ledger.expect(Map.of("main", 0L, "a-0", 900_000L), Set.of());
 
         assertThat(ledger.offer("main", 0, LIMIT, 1).offered()).isLessThanOrEqualTo(100_000);
     }
@@ -52,5 +53,16 @@ final class QuotaLedgerTest {
                 .forEach(round -> List.of("main", "a-0").forEach(group -> ledger.offer(group, 0, LIMIT, 1)));
 
         assertThat(ledger.offer("a-0", 0, LIMIT, 1).offered()).isGreaterThan(LIMIT * 4 / 10);
+    }
+
+    @Test
+    void noLimitRisesWhileAStoredShardOfUnknownSizeWaitsForItsStart() {
+        ledger.found("a-0");
+        assertThat(ledger.offer("main", 0, LIMIT, 100).offered()).isEqualTo(100);
+        assertThat(ledger.isOutdated("main")).isFalse();
+
+        ledger.offer("a-0", 0, 0, 100);
+
+        assertThat(ledger.isOutdated("main")).isTrue();
     }
 }

@@ -47,6 +47,21 @@ final class SharingPoolTest {
     }
 
     @Test
+    void shardsThatHangHoldUpNoOtherShard() {
+        SharingPool servers = new GrowingPool(2, Sharing.LENDS, Thread::new, Borrower.Limits.USUAL);
+        SharingPool journals = new SharingPool(Sharing.KEEPS_TASKS, Thread::new, Borrower.Limits.USUAL);
+        pools.addAll(List.of(servers, journals));
+        for (int i = 0; i < 10; i++) {
+            servers.execute(unstuck::join);
+            journals.execute(unstuck::join);
+        }
+
+        servers.execute(() -> journals.execute(this::note));
+
+        assertThat(ranOn).succeedsWithin(LONG);
+    }
+
+    @Test
     void aBusyPoolKeepsItsTasks() {
         raft.execute(unstuck::join);
         pool("journal", Sharing.KEEPS_TASKS, UNLIMITED).execute(() -> {

@@ -10,7 +10,6 @@ import io.balsa.model.ShardSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The answers of servers to operators. */
 @LowLevel
@@ -70,11 +69,7 @@ public sealed interface AdminReply {
         /** The sets of shards that the log of this server has. */
         @InternalApi
         public List<ShardSet> shards() {
-            return replica.stream()
-                    .flatMap(own -> Stream.of(own.shards(), own.largeSets()))
-                    .flatMap(Optional::stream)
-                    .flatMap(List::stream)
-                    .toList();
+            return replica.flatMap(own -> own.allSets().or(own::shards)).orElse(List.of());
         }
 
         /** The state on disk of this server; empty when it has none. */
@@ -98,7 +93,7 @@ public sealed interface AdminReply {
      * @param versions of its state machines that have versions
      * @param store its state on disk; missing when it has none
      * @param shards the sets of its cluster; only in the main group, and missing when there is none
-     * @param largeSets those with more shards than a client of 1.1.0 can read
+     * @param allSets replaces {@code shards} if a set has more shards than a client of 1.1.0 can read
      */
     record Replica(
             long generation,
@@ -113,7 +108,7 @@ public sealed interface AdminReply {
             List<MachineVersion> versions,
             Optional<StoreStatus> store,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> shards,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> largeSets) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> allSets) {
 
         @InternalApi
         public Replica {}
@@ -145,8 +140,8 @@ public sealed interface AdminReply {
                     alarms,
                     versions,
                     store,
-                    those(sets, false),
-                    those(sets, true));
+                    sets.map(all -> all.stream().map(ShardSet::forFifthLevel).toList()),
+                    sets.filter(all -> all.stream().anyMatch(ShardSet::needsSixthLevel)));
         }
 
         /** The replica of a cluster without shards. */
@@ -185,15 +180,8 @@ public sealed interface AdminReply {
 
         @InternalApi
         @Override
-        public Optional<List<ShardSet>> largeSets() {
-            return largeSets;
-        }
-
-        private static Optional<List<ShardSet>> those(Optional<List<ShardSet>> sets, boolean large) {
-            return sets.map(all -> all.stream()
-                            .filter(set -> set.needsSixthLevel() == large)
-                            .toList())
-                    .filter(some -> !some.isEmpty());
+        public Optional<List<ShardSet>> allSets() {
+            return allSets;
         }
     }
 

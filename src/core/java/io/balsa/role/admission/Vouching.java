@@ -12,9 +12,11 @@ import io.balsa.role.peer.Presence;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import io.balsa.role.time.Clock;
+import io.balsa.role.time.Ticker;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -33,6 +35,7 @@ public final class Vouching {
     private final Map<NodeId, Local.PeerRow> rows = new TreeMap<>();
     private Map<NodeId, Presence.Peer> accepted = Map.of();
     private boolean hasLeader;
+    private BooleanSupplier news = () -> true;
 
     /** @param presence empty in the main group */
     public Vouching(Node node, Optional<Presence> presence, LongSupplier random) {
@@ -44,7 +47,8 @@ public final class Vouching {
     /** Whether this server takes part. */
     public boolean isOn() {
         return presence.isPresent()
-                && node.configuration().formatLevel() >= FormatLevel.SIXTH
+                && (node.configuration().formatLevel() >= FormatLevel.SIXTH
+                        || presence.get().host().allowsPulses())
                 && node.memberStatus().isVoter()
                 && node.replica().eligibility(node.id()) == Replica.Eligibility.ELIGIBLE;
     }
@@ -71,6 +75,7 @@ public final class Vouching {
             NodeId peer = link.peer();
             boolean accepts = isOn && mayBeVouchedFor(peer);
             link.vouch().update(Optional.ofNullable(rows.get(peer)), accepts, link.admitted(), new Edition(start, 0));
+            link.adaptToDelay();
             if (accepts) {
                 accepted.put(
                         peer, new Presence.Peer(node.peers().addressOf(peer).orElseThrow(), link.admitted()));
@@ -85,9 +90,21 @@ public final class Vouching {
                 && node.peers().addresses().isUndisputed(peer);
     }
 
-    /** A server without a leader also greets absent peers, which may be at other addresses. */
+    /** A server without a leader also greets the peers on silent nodes, which may be at other addresses. */
     boolean needsGreeting(PeerLink link, Optional<Edition> own) {
-        return own.filter(link.vouch()::hasGreeting).isEmpty() && !(hasLeader && link.isAbsent());
+        return own.filter(link.vouch()::hasGreeting).isEmpty()
+                && !(link.isAbsent()
+                        && (hasLeader || presence.orElseThrow().host().hearsPulsesOf(link.peer())));
+    }
+
+    /**
+     * Whether to leave this tick out, because many shards are awake and messages are late. Their ticks could otherwise
+     * take the processor time that they need to come to rest. The pause stays below the timeouts, which grow with that
+     * delay.
+     */
+    public boolean skips(Ticker ticker) {
+        return presence.isPresent()
+                && ticker.skips(presence.get().host().crowding(), node.peers().majorityDelay());
     }
 
     /** Call it at the beginning of each tick for greetings. */
@@ -97,9 +114,9 @@ public final class Vouching {
     }
 
     /** Ends the ticks for greetings until there is work. */
-    public void afterTick(boolean hasGreeted) {
+    public void afterTick(boolean hasWork) {
         RaftLog log = node.log();
-        boolean isBusy = hasGreeted
+        boolean isBusy = hasWork
                 || !hasLeader
                 || !isOn()
                 || node.history().hasUnsavedCommit()
@@ -114,8 +131,13 @@ public final class Vouching {
                                         .mapToLong(PeerLink::untilSilent)
                                         .reduce(node.replica().untilWork(), Math::min));
         if (node.clock().hellos().isResting()) {
-            presence.orElseThrow().restUntil(node.replica().news());
+            news = node.replica().news();
         }
+    }
+
+    /** A server that hangs in a message must not seem to rest. */
+    public void beforeMessage() {
+        presence.ifPresent(Presence::endRest);
     }
 
     /**
@@ -132,8 +154,8 @@ public final class Vouching {
             clock.hellos().resume();
         }
         Presence shown = presence.orElseThrow();
-        if (!clock.hellos().isResting()) {
-            shown.endRest();
+        if (clock.hellos().isResting()) {
+            shown.restUntil(news);
         }
         shown.show(new Presence.State(start, node.currentTerm(), node.commitIndex(), leads, follows, accepted));
     }

@@ -7,6 +7,7 @@ import io.balsa.role.state.Node;
 import io.balsa.role.time.ElectionTimeout;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /**
  * Watches the leader on behalf of a follower, and chooses the moment at which the follower begins to campaign. It
@@ -17,6 +18,9 @@ import java.util.Optional;
 public final class CampaignTimer {
     private static final int TIMEOUTS_BEFORE_LAST_RESORT = 4;
 
+    /** Several voters may have longer logs than the first in line. They go by name, so that they split no vote. */
+    private static final Duration BETWEEN_RIVALS = Duration.ofMillis(20);
+
     private final Node node;
     private boolean waitedAfterPause;
     private boolean deferredToPreferred;
@@ -25,6 +29,9 @@ public final class CampaignTimer {
 
     /** Whether the leader's connection has ended since its last message. */
     private boolean closed;
+
+    /** Whether the timer fires early for that reason. */
+    private boolean isEarly;
 
     /** Whether the pulses of the leader's node replace its heartbeats, so that no timer runs. */
     private boolean vouched;
@@ -47,6 +54,7 @@ public final class CampaignTimer {
         deferredToPreferred = false;
         timeoutsInARow = 0;
         closed = false;
+        isEarly = false;
     }
 
     /**
@@ -81,21 +89,24 @@ public final class CampaignTimer {
     public void onConnectionClosed(NodeId leader) {
         closed = !vouched;
         if (closed && isFirstInLine(leader)) {
-            campaignEarly();
+            campaignEarly(Duration.ZERO);
         }
     }
 
     /** A candidate lacks entries of this server. If the leader's connection has ended, this server takes its turn. */
     public void onCandidateBehind() {
         if (closed && node.replica().priority() > 0) {
-            campaignEarly();
+            SortedSet<NodeId> voters = node.configuration().voters();
+            campaignEarly(BETWEEN_RIVALS.multipliedBy(
+                    voters.size() > 3 ? voters.headSet(node.id()).size() : 0));
         }
     }
 
-    private void campaignEarly() {
-        deferredToPreferred = true;
-        waitedAfterPause = true;
-        node.clock().armEarlyElection(Duration.ZERO);
+    private void campaignEarly(Duration wait) {
+        if (!isEarly) {
+            isEarly = true;
+            node.clock().armEarlyElection(wait);
+        }
     }
 
     /** Publishes an event if this message of the leader comes late. Call it before {@link #onLeaderHeard}. */
@@ -151,9 +162,12 @@ public final class CampaignTimer {
      * be in the mailbox. And if a voter with a higher priority is up, that voter gets the first chance.
      */
     public boolean waitsOnceMore(Optional<NodeId> leader) {
-        if (closed && !node.remainingPromise().isZero()) {
-            node.clock().armEarlyElection(node.remainingPromise());
-            return true;
+        if (isEarly) {
+            Duration promise = node.remainingPromise();
+            if (!promise.isZero()) {
+                node.clock().armEarlyElection(promise.plusMillis(1));
+            }
+            return !promise.isZero();
         }
         if (node.clock().isElectionLate() && !waitedAfterPause) {
             waitedAfterPause = true;

@@ -236,10 +236,11 @@ public final class Recorder {
      * Returns the behavior, which then counts the messages received from other servers in every role and, if there is a
      * trace, records them.
      *
+     * @param begun runs before every message
      * @param handled runs after every message
      */
-    public Behavior<RaftMessage> observe(Behavior<RaftMessage> role, Consumer<RaftMessage> handled) {
-        Behavior<RaftMessage> counted = Behaviors.intercept(() -> new CountingInterceptor(role, handled), role);
+    public Behavior<RaftMessage> observe(Behavior<RaftMessage> role, Runnable begun, Consumer<RaftMessage> handled) {
+        Behavior<RaftMessage> counted = Behaviors.intercept(() -> new CountingInterceptor(role, begun, handled), role);
         return isTracing() ? Behaviors.intercept(TracingInterceptor::new, counted) : counted;
     }
 
@@ -274,11 +275,13 @@ public final class Recorder {
 
     /** Counts the messages of other servers. Stays around the server's behavior when its role changes. */
     private final class CountingInterceptor extends BehaviorInterceptor<RaftMessage, RaftMessage> {
+        private final Runnable begun;
         private final Consumer<RaftMessage> handled;
         private Behavior<RaftMessage> current;
 
-        CountingInterceptor(Behavior<RaftMessage> first, Consumer<RaftMessage> handled) {
+        CountingInterceptor(Behavior<RaftMessage> first, Runnable begun, Consumer<RaftMessage> handled) {
             super(RaftMessage.class);
+            this.begun = begun;
             this.handled = handled;
             this.current = first;
         }
@@ -289,6 +292,7 @@ public final class Recorder {
             if (message instanceof Rpc || message instanceof Hello) {
                 measures.received().count(message.getClass());
             }
+            begun.run();
             Behavior<RaftMessage> next = role.apply(context, message);
             handled.accept(message);
             if (next == current) {

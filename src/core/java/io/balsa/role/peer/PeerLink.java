@@ -54,6 +54,7 @@ public final class PeerLink {
     private long lastHeard = NEVER;
     private long firstHelloAt = NEVER;
     private long lastProbe = NEVER;
+
     private long lastToRefused = NEVER;
     private int probes;
     private boolean reportedDown;
@@ -226,6 +227,11 @@ public final class PeerLink {
         long now = clock.now();
         firstHelloAt = firstHelloAt == NEVER ? now : firstHelloAt;
         hello.stamp().ifPresentOrElse(times -> delay.onHello(times, now), () -> delay.onHelloWithoutStamp(now));
+        adaptToDelay();
+    }
+
+    /** A slow peer counts as heard for longer. */
+    public void adaptToDelay() {
         Duration configured = clock.timing().quietAfter();
         Duration stretched = ElectionTimeout.forDelay(clock.timing(), delay()).min();
         quietAfter = configured.plus(stretched).minus(clock.timing().electionMin());
@@ -262,6 +268,7 @@ public final class PeerLink {
      * @param majorityDelay the delay in nanoseconds with which this server reaches a majority
      */
     public void greet(Function<Sender, Hello> greeting, long majorityDelay) {
+
         Duration interval = vouch.applies() ? ANY_TIME : clock.timing().hello();
         if (!isQuiet()) {
             link.tell(greeting(greeting, link, delay.stamp(clock.now(), interval, majorityDelay)));

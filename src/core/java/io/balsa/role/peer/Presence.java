@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 @InternalApi
 public final class Presence {
 
+    private final Host host;
     private volatile Optional<State> state = Optional.empty();
     private volatile Optional<BooleanSupplier> rest = Optional.empty();
 
@@ -31,6 +32,26 @@ public final class Presence {
 
     /** @param admitted its last greeting that the server has admitted */
     public record Peer(String address, Edition admitted) {}
+
+    /** What the node knows before the shard does. */
+    public interface Host {
+
+        /** Whether the main group has reached format level 6, so that all nodes read pulses. */
+        boolean allowsPulses();
+
+        boolean hearsPulsesOf(NodeId node);
+
+        /** How many times more shards are awake than a slow node can afford. */
+        int crowding();
+    }
+
+    public Presence(Host host) {
+        this.host = host;
+    }
+
+    public Host host() {
+        return host;
+    }
 
     /** Empty while the server reads its folder. */
     public Optional<State> state() {

@@ -29,6 +29,10 @@ final class LeaderUpkeep implements Replica.Upkeep {
     private final DateStamps dates;
     private final AbandonedWaiters waiters;
     private final long electedAt;
+
+    /** The {@link LocalReplica#changes} at which the allotment was last found right. Only they bring new offers. */
+    private long allottedAt = -1;
+
     private long snapshotAskedAt;
     private long snapshotAskedFor = -1;
 
@@ -123,7 +127,13 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     private void keepQuota() {
+        if (allottedAt == own.changes()) {
+            return;
+        }
         Configuration next = own.quotas.agreed(node.configuration());
+        if (next.decisions().allotment().isPresent() && next.equals(node.configuration())) {
+            allottedAt = own.changes();
+        }
         boolean mayChange =
                 next.decisions().allotment().isPresent() ? leader.mayChangeAllotment() : leader.mayReconfigure();
         if (!next.equals(node.configuration()) && mayChange && propose(new Payload.Reconfigure(next))) {

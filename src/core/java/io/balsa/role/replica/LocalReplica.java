@@ -69,6 +69,8 @@ public final class LocalReplica implements Replica {
     /** What the last tick has read. */
     private AppliedIndex.Effects effects;
 
+    private long changes;
+
     /** The state machine with what it supports. Create it before the applier starts, because that calls the machine. */
     public record Code(StateMachine machine, MachineCode described, DateUse dateUse, Placement.Factory placement) {
         public static Code of(StateMachine machine, Placement.Factory placement) {
@@ -111,6 +113,11 @@ public final class LocalReplica implements Replica {
         this.clocks = new VoterClocks(node, code.dateUse());
         this.effectAlarms = new EffectAlarms(node);
         this.greetingNumber = new GreetingNumber(node);
+    }
+
+    /** Counts the ticks and the greetings of peers. */
+    long changes() {
+        return changes;
     }
 
     /** Whether this server must answer no read, because its state is wrong or is being replaced. */
@@ -176,6 +183,7 @@ public final class LocalReplica implements Replica {
 
     @Override
     public void onGreeting(Hello hello) {
+        changes++;
         clocks.onGreeting(hello);
         machines.compare();
     }
@@ -365,6 +373,7 @@ public final class LocalReplica implements Replica {
 
     @Override
     public void tick() {
+        changes++;
         refill.requireSource();
         suspension.tick();
         digestCheck.compare();

@@ -84,10 +84,10 @@ final class SharedQuota {
         ceiling = Quotas.smallest(offers().stream().mapToLong(Room::ceiling), true, 0);
     }
 
-    /** A demand that the offer covers many times counts as none, because each change of it costs greetings. */
+    /** A demand that the limit covers many times counts as none, because each change of it costs greetings. */
     private long demand(long used) {
         long demand = Math.max(own.demand() * 3 / 4, burst == 0 ? 0 : burst + 2 * Math.max(0, used - own.used()));
-        return own.offered() == 0 || demand < (own.offered() - used) / Room.NEGLIGIBLE_PART ? 0 : demand;
+        return limit() == 0 || demand < (limit() - used) / Room.NEGLIGIBLE_PART ? 0 : demand;
     }
 
     boolean hasWork() {

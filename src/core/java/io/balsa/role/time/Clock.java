@@ -5,7 +5,7 @@ import io.balsa.config.Settings.Timing;
 import io.balsa.protocol.Local.Tick;
 import io.balsa.protocol.RaftMessage;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -26,7 +26,7 @@ public final class Clock {
     /** The silence after a start doubles the timeout at most twice. */
     private static final int MOST_SILENCES = USUAL_ELECTIONS + 2;
 
-    /** The first pause before an early candidate asks again. It doubles until it reaches the election timeout. */
+    /** The first pause before an early candidate asks again. Later ones are up to three times as long. */
     private static final Duration EARLY_RETRY = Duration.ofMillis(20);
 
     private final TimerScheduler<RaftMessage> timers;
@@ -46,7 +46,8 @@ public final class Clock {
     private int silences;
 
     private long electionDue;
-    private Optional<Duration> earlyRetry = Optional.empty();
+    private OptionalLong earlySince = OptionalLong.empty();
+    private int earlyRetries;
 
     /** When the election timer was started, and the shortest timeout at that moment. */
     private long armedAt;
@@ -110,7 +111,7 @@ public final class Clock {
 
     /** This server takes part in an election, as a candidate or a voter. */
     public void countElection() {
-        earlyRetry = Optional.empty();
+        earlySince = OptionalLong.empty();
         electionsInARow = Math.min(Math.max(electionsInARow + 1, silences), USUAL_ELECTIONS + MOST_DOUBLINGS);
         yielded = false;
         adapt();
@@ -127,7 +128,7 @@ public final class Clock {
 
     /** This server has been elected, or has found the leader. */
     public void endElections() {
-        earlyRetry = Optional.empty();
+        earlySince = OptionalLong.empty();
         electionsInARow = 0;
         silences = 0;
         hasKnownLeader = true;
@@ -196,7 +197,8 @@ public final class Clock {
 
     /** Lets the election timer fire before its timeout, because the leader's connection has ended. */
     public void armEarlyElection(Duration wait) {
-        earlyRetry = Optional.of(EARLY_RETRY);
+        earlySince = OptionalLong.of(now() + wait.toNanos());
+        earlyRetries = 0;
         arm(wait);
     }
 
@@ -205,10 +207,11 @@ public final class Clock {
      * Returns false if this is no early election, or has lasted for an election timeout.
      */
     public boolean armEarlyRetry() {
-        Optional<Duration> pause = earlyRetry.filter(next -> next.compareTo(timing.electionMin()) < 0);
-        pause.ifPresent(this::arm);
-        earlyRetry = pause.map(last -> last.multipliedBy(2));
-        return pause.isPresent();
+        boolean retries = earlySince.isPresent() && isWithin(timing.electionMin(), earlySince.getAsLong());
+        if (retries) {
+            arm(EARLY_RETRY.multipliedBy(Math.min(++earlyRetries, 3)));
+        }
+        return retries;
     }
 
     /** Restarts the election timer with a short random timeout, after a majority refused the pre-vote. */

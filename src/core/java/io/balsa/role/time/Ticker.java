@@ -20,6 +20,7 @@ public final class Ticker {
     private final Tick tick;
     private final Duration interval;
     private boolean resting;
+    private int skipped;
 
     Ticker(TimerScheduler<RaftMessage> timers, Tick tick, Duration interval) {
         this.timers = timers;
@@ -39,6 +40,15 @@ public final class Ticker {
 
     public boolean isResting() {
         return resting;
+    }
+
+    /** Returns true for all but one in so many ticks, but for no longer than these nanoseconds in a row. */
+    public boolean skips(int oneIn, long nanos) {
+        skipped = skipped + 1 < oneIn && (skipped + 1) * interval.toNanos() <= nanos ? skipped + 1 : 0;
+        if (skipped > 0) {
+            resume();
+        }
+        return skipped > 0;
     }
 
     /** Ends a rest. A timer that is stopped stays so. */

@@ -3,10 +3,32 @@ package io.balsa.role.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class LeaderLeaseTest {
     private final LeaderLease lease = new LeaderLease(Duration.ofNanos(100));
+
+    @BeforeEach
+    void beginToUse() {
+        lease.use(0);
+    }
+
+    /** The follower that has answered round 2 may have missed round 1. */
+    @Test
+    void aRoundWithoutPromisesGivesNoLeaseAndVoidsTheOneBefore() {
+        long minute = Duration.ofMinutes(1).toNanos();
+        lease.begin(1, minute - 1);
+        lease.begin(2, minute);
+        assertThat(lease.needsPromises()).isFalse();
+        lease.use(minute);
+        lease.begin(3, minute);
+
+        lease.confirm(2);
+        assertThat(lease.holds(minute)).isFalse();
+        lease.confirm(3);
+        assertThat(lease.holds(minute)).isTrue();
+    }
 
     @Test
     void holdsForItsSpanFromTheBeginningOfTheRoundThatWasAnswered() {

@@ -43,7 +43,7 @@ final class RecorderTest {
             return Behaviors.same();
         });
         Behavior<RaftMessage> first = Behaviors.receiveMessage(message -> second);
-        BehaviorTestKit<RaftMessage> server = BehaviorTestKit.create(recorder.observe(first, message -> {}));
+        BehaviorTestKit<RaftMessage> server = BehaviorTestKit.create(recorder.observe(first, () -> {}, message -> {}));
         server.run(REQUEST);
         server.run(REQUEST);
         server.run(REQUEST);
@@ -60,7 +60,7 @@ final class RecorderTest {
         });
         AtomicLong handled = new AtomicLong();
         BehaviorTestKit<RaftMessage> server =
-                BehaviorTestKit.create(recorder.observe(role, message -> handled.incrementAndGet()));
+                BehaviorTestKit.create(recorder.observe(role, () -> {}, message -> handled.incrementAndGet()));
         server.run(REQUEST);
         server.run(Local.Tick.HELLO);
 

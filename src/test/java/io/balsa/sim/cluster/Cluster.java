@@ -356,6 +356,14 @@ public final class Cluster {
         return this;
     }
 
+    /** These servers see the connection from another one end, whether or not that one runs. */
+    public Cluster reset(NodeId from, NodeId... to) {
+        for (NodeId id : to) {
+            servers.get(id).receive(ClusterEnvironment.closedConnection(from));
+        }
+        return this;
+    }
+
     public Cluster heal() {
         environment.network().heal();
         return this;

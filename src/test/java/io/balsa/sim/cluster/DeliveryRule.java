@@ -72,6 +72,7 @@ final class DeliveryRule implements SimNetwork.Rule {
                 request.previous(),
                 kept.toByteArray(),
                 request.leaderCommit(),
-                request.round());
+                request.round(),
+                request.noLease());
     }
 }

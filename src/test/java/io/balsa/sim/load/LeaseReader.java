@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
  * A client that sends a lease read to every server that believes it leads, every few milliseconds, because the last
  * moments of a lease are short. {@code ReadChecks} checks the answers.
  */
-final class LeaseReader {
+public final class LeaseReader {
     private static final int LONGEST_PAUSE = 8;
 
     private final Cluster cluster;
@@ -25,14 +25,14 @@ final class LeaseReader {
     private final ClientEndpoint client;
     private boolean closing;
 
-    LeaseReader(String name, Cluster cluster) {
+    public LeaseReader(String name, Cluster cluster) {
         List<NodeId> servers = cluster.servers().stream().map(ClusterServer::id).toList();
         this.cluster = cluster;
         this.random = cluster.environment().random().split();
         this.client = new ClientEndpoint(name, cluster.environment(), servers, reply -> {});
     }
 
-    void start() {
+    public void start() {
         Duration pause = Duration.ofMillis(1L + random.nextInt(LONGEST_PAUSE));
         cluster.environment().runtime().after(pause.toNanos(), () -> {
             if (!closing) {
@@ -42,7 +42,7 @@ final class LeaseReader {
         });
     }
 
-    void close() {
+    public void close() {
         closing = true;
     }
 

@@ -3,6 +3,7 @@ package io.balsa.sim.shards;
 import io.balsa.machine.Digestible;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SchemaMachine;
+import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.version.MachineCodes;
@@ -37,7 +38,10 @@ public enum ShardCode {
     /** It has the usual records, and builds another state from commands and snapshots. */
     OTHER_STATE,
     /** It says that it is the key-value store, whose size shows whether it is empty. */
-    KEY_VALUES;
+    KEY_VALUES,
+
+    /** Something in its state expires three seconds after each command. */
+    EXPIRING;
 
     /** By so much each command makes the state grow. */
     public static final long COMMAND_BYTES = 100;
@@ -55,7 +59,7 @@ public enum ShardCode {
         return new ShardMachine() {
             @Override
             public StateMachine create(String group) {
-                return new Counter(group, histories);
+                return ShardCode.this == EXPIRING ? new Expiring(group, histories) : new Counter(group, histories);
             }
 
             @Override
@@ -71,7 +75,7 @@ public enum ShardCode {
     }
 
     /** Its commands are numbers, and its state is how many it has applied. */
-    private final class Counter implements SchemaMachine, Digestible, Sized {
+    private class Counter implements SchemaMachine, Digestible, Sized {
         private final String group;
         private final ShardHistories histories;
         private int applied;
@@ -154,6 +158,40 @@ public enum ShardCode {
         @Override
         public OptionalInt versionThatRefused(byte[] reply) {
             return OptionalInt.empty();
+        }
+    }
+
+    /** For runs without snapshots. */
+    private final class Expiring extends Counter implements SessionMachine {
+
+        private long expiry = NEVER;
+
+        Expiring(String group, ShardHistories histories) {
+            super(group, histories);
+        }
+
+        @Override
+        public byte[] apply(SessionMachine.Origin origin, byte[] command) {
+            expiry = origin.time() + 3000;
+            return apply(origin.index(), command);
+        }
+
+        @Override
+        public void sessionEnded(SessionMachine.Origin origin) {}
+
+        @Override
+        public boolean isHolder(long session) {
+            return false;
+        }
+
+        @Override
+        public long nextExpiry() {
+            return expiry;
+        }
+
+        @Override
+        public void expire(SessionMachine.Origin origin) {
+            expiry = NEVER;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.sim.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Consistency;
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
@@ -11,6 +12,7 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.RefusedCommand;
+import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.runtime.Violation;
 import io.balsa.sim.server.BasicChecks;
 import io.balsa.sim.server.SimEnvironment;
@@ -46,6 +48,9 @@ public final class ShardedCluster {
 
     /** For each group, the node that has acknowledged a command since the last call of {@link #servedWithin}. */
     private final Map<String, NodeId> served = new TreeMap<>();
+
+    /** The index that each lease read must see. */
+    private final List<Integer> required = new ArrayList<>();
 
     private int firstToCount;
     private int refused;
@@ -156,6 +161,30 @@ public final class ShardedCluster {
         nodes.values().forEach(node -> IntStream.range(0, count).forEach(any -> submit(group, node, sent.size())));
     }
 
+    /** Sends one command to one node, and wakes no other server by that. */
+    public void write(String group, ShardedNode node) {
+        submit(group, node, sent.size());
+    }
+
+    /** Sends a lease read. An answer must have all that is committed now. */
+    public void readByLease(String group, ShardedNode node) {
+        node.receive(new ClientRequest.Query(
+                new Target(SimEnvironment.CLUSTER, group),
+                required.size(),
+                new Client(client, client),
+                Consistency.LEASE,
+                ClientRequest.Query.ANY_AGE,
+                new byte[1][1]));
+        required.add(checkedCommits(group));
+    }
+
+    /** All other nodes see the connection from this one end. */
+    public void reset(ShardedNode from) {
+        nodes.values().stream()
+                .filter(other -> other != from)
+                .forEach(other -> other.receive(ClusterEnvironment.closedConnection(from.id())));
+    }
+
     /** Returns the size of a shard's state. */
     public long sizeOf(String group) {
         return histories.of(group).size() * ShardCode.COMMAND_BYTES;
@@ -192,6 +221,9 @@ public final class ShardedCluster {
         if (reply instanceof ClientReply.Submitted done
                 && RefusedCommand.in(done, 0).isPresent()) {
             refused++;
+        } else if (reply instanceof ClientReply.Queried read
+                && read.appliedIndex() < required.get((int) read.request())) {
+            checks.report(new Violation("Reads are new enough", "a lease read at index " + read.appliedIndex()));
         } else if (reply instanceof ClientReply.Submitted) {
             Sent command = sent.get((int) reply.request());
             if (!histories.of(command.group()).contains(reply.request())) {

@@ -65,6 +65,7 @@ public final class ShardedNode {
     private Optional<Throwable> failure = Optional.empty();
     private Predicate<Object> dropped = message -> false;
     private LocalShards shards;
+    private final Map<String, Duration> hangs = new HashMap<>();
 
     ShardedNode(
             SimEnvironment environment,
@@ -134,6 +135,22 @@ public final class ShardedNode {
         return this;
     }
 
+    /** Lets the next process accept no newer format level. */
+    public void stayAt(int formatLevel) {
+        SimSettings usual = SimSettings.usual(Tuning.ORDINARY);
+        Settings.Membership held = new Settings.Membership(
+                false,
+                1,
+                SimSettings.CATCH_UP_ROUNDS,
+                SimSettings.CATCH_UP_TIMEOUT,
+                4,
+                formatLevel,
+                Optional.empty(),
+                false);
+        settings = new SimSettings(usual.tuning(), usual.timing(), held, usual.replica(), usual.store())
+                .of(id(), settings.bootstrap());
+    }
+
     /** Gives the next process a quota. */
     public void limitTo(long quotaBytes) {
         SimSettings usual = SimSettings.usual(Tuning.ORDINARY);
@@ -167,6 +184,16 @@ public final class ShardedNode {
         host = Optional.empty();
         servers.values().forEach(GroupChecks.Server::stopped);
         folders.values().forEach(SimDisk::crashProcess);
+    }
+
+    /** Stops the process for a while, as SIGSTOP does. */
+    public void pause(Duration span) {
+        process.ifPresent(own -> own.pauseUntil(environment.runtime().nanos() + span.toNanos()));
+    }
+
+    /** Lets the server of one group hang when it next sends a request or an answer. */
+    public void hang(String group, Duration span) {
+        hangs.put(group, span);
     }
 
     public void cutPower() {
@@ -274,6 +301,9 @@ public final class ShardedNode {
             Optional<GroupChecks> group = message instanceof Rpc rpc
                     ? Optional.of(checks.apply(rpc.sender().group()))
                     : Optional.empty();
+            if (message instanceof Rpc rpc && hangs.containsKey(rpc.sender().group())) {
+                environment.runtime().stall(hangs.remove(rpc.sender().group()).toNanos());
+            }
             histories.onSent(message);
             group.ifPresent(raft -> raft.onSend(sent));
             environment.network().send(sender, sent, arrived -> {

@@ -1,0 +1,111 @@
+package io.balsa.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.Settings;
+import io.balsa.model.NodeId;
+import io.balsa.protocol.Pulse;
+import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.link.Link;
+import io.balsa.role.Environment;
+import io.balsa.role.NodeView;
+import io.balsa.role.peer.Presence;
+import io.balsa.sim.cost.NoState;
+import io.balsa.sim.disk.SimDisk;
+import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.server.SimSettings;
+import io.balsa.sim.server.Tuning;
+import io.balsa.store.Engine;
+import io.balsa.trace.Trace;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Two nodes with TLS, whose links have passes. */
+final class PulseLinkTest {
+
+    private static final NodeId N1 = NodeId.of("n1");
+    private static final NodeId N2 = NodeId.of("n2");
+
+    private final Deque<Pulse> wire = new ArrayDeque<>();
+    private final Map<NodeId, PulseLink> nodes = new HashMap<>(Map.of(N1, link(N1, N2, 11), N2, link(N2, N1, 22)));
+    private boolean isProven = true;
+
+    @Test
+    void bothSidesExchangeTheirPassesAlsoAfterARestart() {
+        exchange();
+        nodes.put(N2, link(N2, N1, 33));
+        nodes.get(N1).silence();
+        exchange();
+
+        assertThat(nodes.values()).allMatch(PulseLink::isHeard);
+    }
+
+    @Test
+    void anotherProcessCannotVouchInTheNameOfANode() {
+        PulseLink impostor = link(N2, N1, 99);
+        impostor.show("a-0", Optional.of(new Presence.State(1, 1, 1, true, Optional.empty(), Map.of())));
+
+        impostor.send(true, 0);
+
+        assertThat(nodes.get(N1).onPulse(wire.remove(), 0)).isEmpty();
+        assertThat(nodes.get(N1).isHeard()).isFalse();
+    }
+
+    @Test
+    void noPassGoesOverALinkThatAnotherProcessCouldRead() {
+        exchange();
+        isProven = false;
+
+        nodes.get(N1).send(true, 0);
+
+        assertThat(wire).singleElement().returns(0L, Pulse::pass).returns(0L, Pulse::offer);
+    }
+
+    private void exchange() {
+        nodes.values().forEach(link -> link.send(true, 0));
+        for (int left = 4; left > 0 && !wire.isEmpty(); left--) {
+            Pulse pulse = wire.remove();
+            nodes.get(pulse.to()).onPulse(pulse, 0);
+        }
+        assertThat(wire).isEmpty();
+    }
+
+    private PulseLink link(NodeId self, NodeId peer, long pass) {
+        Settings settings = SimSettings.usual(Tuning.ORDINARY).of(self, SimEnvironment.configuration(List.of(N1, N2)));
+        Link link = new Link() {
+            @Override
+            public void tell(RaftMessage message) {
+                wire.add((Pulse) message);
+            }
+
+            @Override
+            public long pass() {
+                return pass;
+            }
+
+            @Override
+            public boolean isProven() {
+                return isProven;
+            }
+        };
+        Environment node = new Environment(
+                settings,
+                new SimDisk(),
+                (to, address, context) -> link,
+                () -> 0,
+                new SplittableRandom(pass),
+                new NoState(),
+                new NodeView(),
+                inspection -> {},
+                Trace.NONE,
+                () -> 0,
+                Engine.Provider.onClassPath());
+        return new PulseLink(node, peer, SimEnvironment.address(peer), address -> link);
+    }
+}
