@@ -285,7 +285,7 @@ final class Leader extends Role implements Replica.Proposer {
     }
 
     private Behavior<RaftMessage> onTick() {
-        return server.vouching().skips(node.clock().heartbeats()) ? this : onHeartbeat();
+        return !hasRested && server.vouching().skips(node.clock().heartbeats()) ? this : onHeartbeat();
     }
 
     /** Steps down when the leader has lost its majority (thesis §6.2), or sends heartbeats and checks timeouts. */

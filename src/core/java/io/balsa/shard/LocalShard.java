@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** One shard on this node, from a start of its server to its end. Any thread may read it. */
 final class LocalShard {
@@ -142,6 +143,10 @@ final class LocalShard {
     }
 
     void report(ShardReport report, FormerReplica.Fate fate) {
+        if (last.isEmpty()) {
+            Stream.of(Allotment.Resource.values())
+                    .forEach(resource -> all.quota(resource).started(group));
+        }
         last = Optional.of(new Reported(report, view.isLeader(), fate));
     }
 

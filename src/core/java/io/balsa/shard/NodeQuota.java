@@ -63,6 +63,10 @@ final class NodeQuota implements QuotaPool {
         ledger.found(group);
     }
 
+    void started(String group) {
+        ledger.started(group);
+    }
+
     private Map<String, Long> sizesOn(NodeId member, Cluster known) {
         Map<String, Long> sizes = new HashMap<>(Map.of(node.group(), ledger.usedBy(node.group())));
         known.map()

@@ -18,6 +18,9 @@ final class Outages {
 
     private static final int AT_ONCE = 16;
 
+    /** An election that takes longer probably lacks a majority, and the shards that need none do not wait for it. */
+    private static final int USUAL_TICKS = 5;
+
     private final Map<String, RunningShard> running;
 
     /** The shards that have not been told yet. All nodes take them in the same order. */
@@ -41,7 +44,7 @@ final class Outages {
     /** Passes a row on at once. Its loss waits for {@link #proceed}, unless the row comes back before. */
     void onRow(String group, Local.PeerRow news) {
         if (running.containsKey(group) && news.row().isEmpty()) {
-            untoldOf(group).put(news.peer(), new ArrayList<>(List.of(news)));
+            untold.computeIfAbsent(group, first -> new TreeMap<>()).put(news.peer(), new ArrayList<>(List.of(news)));
         } else if (running.containsKey(group)) {
             untold.computeIfPresent(
                     group, (same, byNode) -> byNode.remove(news.peer()) != null && byNode.isEmpty() ? null : byNode);
@@ -49,18 +52,16 @@ final class Outages {
         }
     }
 
+    /** A shard that has not relied on pulses is told at once, because nothing could take the news back later. */
     void onConnectionClosed(NodeId node, Local.ConnectionClosed closed) {
         running.forEach((group, shard) -> {
-            if (shard.leader().equals(Optional.of(node))) {
-                List<RaftMessage> messages = untoldOf(group).computeIfAbsent(node, first -> new ArrayList<>());
-                messages.remove(closed);
-                messages.add(closed);
+            List<RaftMessage> waiting = untold.getOrDefault(group, Map.of()).get(node);
+            if (waiting == null && shard.leader().equals(Optional.of(node))) {
+                shard.tell(closed);
+            } else if (waiting != null && !waiting.contains(closed)) {
+                waiting.add(closed);
             }
         });
-    }
-
-    private Map<NodeId, List<RaftMessage>> untoldOf(String group) {
-        return untold.computeIfAbsent(group, first -> new TreeMap<>());
     }
 
     /** Tells a shard out of turn, because another node has begun its election. */
@@ -82,19 +83,25 @@ final class Outages {
     void proceed() {
         elections.removeIf(Election::hasEnded);
         untold.keySet().retainAll(running.keySet());
+        List<String> others = new ArrayList<>();
         for (String group : List.copyOf(untold.keySet())) {
             RunningShard shard = running.get(group);
             Optional<NodeId> lost = shard.leader().filter(untold.get(group)::containsKey);
-            if (elections.stream().anyMatch(election -> election.shard() == shard)) {
-                tell(group);
-            } else if (lost.isPresent() && elections.size() < AT_ONCE) {
+            if (lost.isPresent() && elections.size() < AT_ONCE) {
                 elections.add(new Election(shard, lost, ticks));
                 tell(group);
+            } else if (lost.isEmpty()) {
+                others.add(group);
             }
         }
-        while (elections.size() + toldInThisTick < AT_ONCE && !untold.isEmpty()) {
-            toldInThisTick++;
-            tell(untold.firstKey());
+        long active = elections.stream()
+                .filter(election -> ticks - election.since() < USUAL_TICKS)
+                .count();
+        for (String group : others) {
+            if (active + toldInThisTick < AT_ONCE) {
+                toldInThisTick++;
+                tell(group);
+            }
         }
     }
 }

@@ -88,7 +88,6 @@ final class QuotaLedger {
     synchronized Room offer(String group, long used, long demand, long inForce) {
         Account own = account(group);
         totals = totals.filter(any -> own.used == used && own.inForce == inForce && own.demand == demand);
-        unknown.remove(group);
         own.hasServer = true;
         own.used = used;
         own.inForce = inForce;
@@ -118,6 +117,11 @@ final class QuotaLedger {
     /** Notes a folder that the node has found at its start. */
     synchronized void found(String group) {
         unknown.add(group);
+    }
+
+    /** Notes that a group runs, and so has made an offer if it uses this quota at all. */
+    synchronized void started(String group) {
+        unknown.remove(group);
     }
 
     private long reachable() {

@@ -61,7 +61,7 @@ final class QuotaLedgerTest {
         assertThat(ledger.offer("main", 0, LIMIT, 100).offered()).isEqualTo(100);
         assertThat(ledger.isOutdated("main")).isFalse();
 
-        ledger.offer("a-0", 0, 0, 100);
+        ledger.started("a-0");
 
         assertThat(ledger.isOutdated("main")).isTrue();
     }

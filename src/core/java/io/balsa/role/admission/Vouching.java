@@ -103,8 +103,10 @@ public final class Vouching {
      * delay.
      */
     public boolean skips(Ticker ticker) {
-        return presence.isPresent()
-                && ticker.skips(presence.get().host().crowding(), node.peers().majorityDelay());
+        return !accepted.isEmpty()
+                && accepted.size() == node.configuration().members().size() - 1
+                && ticker.skips(
+                        presence.orElseThrow().host().crowding(), node.peers().majorityDelay());
     }
 
     /** Call it at the beginning of each tick for greetings. */
