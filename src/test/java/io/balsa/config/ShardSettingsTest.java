@@ -37,7 +37,7 @@ final class ShardSettingsTest {
                 "shards.a { count = 1, replica = 5 } | replica unknown key",
                 "shards.a { count = 1, replicas = 2 } | choose 3 or 5",
                 "shards.Accounts.count = 1 | lower case",
-                "shards { a.count = 60, b.count = 41 } | at most 100",
+                "shards { a.count = 216, b.count = 41 } | at most 256",
                 "group = a-0, shards.a.count = 1 | rename the set",
                 "zone = far east | letters, digits"
             })

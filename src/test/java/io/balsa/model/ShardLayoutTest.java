@@ -22,7 +22,7 @@ final class ShardLayoutTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"../up,1,3,cannot be called", "Big,1,3,lower case", "a,0,3,1 to 100", "a,101,3,1 to 100", "a,1,4,3 or 5"
+    @CsvSource({"../up,1,3,cannot be called", "Big,1,3,lower case", "a,0,3,1 to 256", "a,257,3,1 to 256", "a,1,4,3 or 5"
     })
     void aSetOutOfRangeIsRefused(String name, int count, int replicas, String advice) {
         assertThatThrownBy(() -> new ShardSet(name, count, replicas)).hasMessageContaining(advice);

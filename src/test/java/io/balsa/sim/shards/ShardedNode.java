@@ -31,6 +31,7 @@ import io.balsa.storage.Disk;
 import io.balsa.storage.StorageIdentity;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.ForcedConfiguration;
+import io.balsa.threads.ActorLog;
 import io.balsa.trace.Trace;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +44,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -121,10 +123,25 @@ public final class ShardedNode {
         return server(group).inspection();
     }
 
+    /** An actor changes only its own group, so the others need no check. */
     void checkIfRunsOn(SimProcess last) {
         if (process.orElse(null) == last) {
-            servers.values().forEach(GroupChecks.Server::check);
+            environment
+                    .runtime()
+                    .lastActor()
+                    .ifPresentOrElse(
+                            actor -> groupOf(actor).map(servers::get).ifPresent(GroupChecks.Server::check),
+                            () -> servers.values().forEach(GroupChecks.Server::check));
         }
+    }
+
+    private static Optional<String> groupOf(ActorPath actor) {
+        for (ActorPath path = actor; !path.name().equals("user"); path = path.parent()) {
+            if (path.name().equals(SimEnvironment.GROUP) || path.name().startsWith(ActorLog.SHARD)) {
+                return Optional.of(path.name().replace(ActorLog.SHARD, ""));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Gives the next process a wrong address of a peer in its settings. */

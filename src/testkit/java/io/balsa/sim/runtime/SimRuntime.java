@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorCell;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.dispatch.Mailbox;
 
 /**
@@ -39,6 +40,7 @@ public final class SimRuntime {
     private SimProcess runningProcess = SimProcess.NONE;
     private Optional<ActorState> runningActor = Optional.empty();
     private SimProcess lastProcess = SimProcess.NONE;
+    private Runnable lastTask = () -> {};
     private boolean silencesDead;
     private long now;
     private long stalled;
@@ -230,6 +232,13 @@ public final class SimRuntime {
         return lastProcess;
     }
 
+    /** The actor of the last task; empty for work in the background. */
+    public Optional<ActorPath> lastActor() {
+        return lastTask instanceof Mailbox mailbox
+                ? Optional.ofNullable(mailbox.actor()).map(cell -> cell.self().path())
+                : Optional.empty();
+    }
+
     public void runFor(Duration span) {
         long end = now + span.toNanos();
         runUntil(() -> false, span);
@@ -300,6 +309,7 @@ public final class SimRuntime {
         }
         runningProcess = actor == null ? SimProcess.NONE : actor.process;
         lastProcess = runningProcess;
+        lastTask = task;
         runningActor = Optional.ofNullable(actor);
         task.run();
         if (actor != null) {
