@@ -48,12 +48,15 @@ final class ResetSeedsTest {
                 .boot();
         SplittableRandom random = new SplittableRandom(seed);
 
+        LeaseReader first = new LeaseReader("w", cluster);
+        first.start();
+        cluster.until(() -> cluster.messageChecks().readChecks().leaseReads() > 0, "a lease is in use");
         for (int i = 0; i < RESETS; i++) {
             resetTheLeader(cluster, random, new LeaseReader("w" + i, cluster));
+            first.close();
         }
 
-        cluster.awaitLeader();
-        assertThat(cluster.messageChecks().readChecks().leaseReads()).isPositive();
+        assertThat(cluster.term(cluster.awaitLeader())).isGreaterThan(1);
     }
 
     /** The reads begin before or after the reset, so the voters have promised or not. */
