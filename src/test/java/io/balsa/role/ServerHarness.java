@@ -170,6 +170,8 @@ final class ServerHarness implements AutoCloseable {
 
     /** Lets time pass in steps of at most a heartbeat, while the peers send {@code Hello} messages. */
     void pass(int millis) {
+        TIME.timePasses(Duration.ZERO); // or the server's clock could move ahead of its timers within a message
+
         for (int left = millis; left > 0; left -= STEP) {
             Duration step = Duration.ofMillis(Math.min(left, STEP));
             nanos.addAndGet(step.toNanos());
