@@ -52,7 +52,7 @@ final class ResetSeedsTest {
         first.start();
         cluster.until(() -> cluster.messageChecks().readChecks().leaseReads() > 0, "a lease is in use");
         for (int i = 0; i < RESETS; i++) {
-            resetTheLeader(cluster, random, new LeaseReader("w" + i, cluster));
+            resetTheLeader(cluster, random, new LeaseReader("w" + i, cluster), i % 3 == 0);
             first.close();
         }
 
@@ -60,7 +60,8 @@ final class ResetSeedsTest {
     }
 
     /** The reads begin before or after the reset, so the voters have promised or not. */
-    private static void resetTheLeader(Cluster cluster, SplittableRandom random, LeaseReader reader) {
+    private static void resetTheLeader(
+            Cluster cluster, SplittableRandom random, LeaseReader reader, boolean untilReplaced) {
         NodeId leader = cluster.awaitLeader();
         List<NodeId> others =
                 cluster.ids().stream().filter(id -> !id.equals(leader)).toList();
@@ -70,10 +71,16 @@ final class ResetSeedsTest {
         cluster.submitTo(leader, "at" + cluster.now().toMillis());
         for (NodeId other : others) {
             cluster.runFor(Duration.ofMillis(random.nextInt(200 / others.size())));
-            if (random.nextInt(5) > 0) {
+            if (untilReplaced || random.nextInt(5) > 0) {
                 cluster.environment().network().cutBoth(leader, other);
             }
             cluster.reset(leader, other);
+        }
+        if (untilReplaced) {
+            cluster.until(
+                    () -> others.stream()
+                            .anyMatch(other -> cluster.roleOf(other).equals("Leader")),
+                    "another leads");
         }
         cluster.runFor(Duration.ofMillis(random.nextInt(20, 400)));
         reader.close();

@@ -157,9 +157,9 @@ public final class CampaignTimer {
 
     /**
      * Returns true, and restarts the election timer, if this server should wait once more before it campaigns. There
-     * are three reasons. A closed connection ends no promise.
-     * If the timer fired much too late, this process was paused, and the leader's messages may still
-     * be in the mailbox. And if a voter with a higher priority is up, that voter gets the first chance.
+     * are three reasons. An early election must wait until no promise binds this server. If the timer fired much too
+     * late, this process was paused, and the leader's messages may still be in the mailbox. And if a voter with a
+     * higher priority is up, that voter gets the first chance.
      */
     public boolean waitsOnceMore(Optional<NodeId> leader) {
         if (isEarly) {
