@@ -3,6 +3,8 @@ package io.balsa.storage;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.stream.IntStream;
 
 /**
  * The last two blocks of the file {@code history}, which take committed entries in turn. A power cut can tear only the
@@ -11,8 +13,10 @@ import java.nio.ByteBuffer;
  * <pre>
  * long   index
  * long   term
- * int    checksum   CRC32C of both; a slot with another one is empty
+ * int    checksum   CRC32C of both
  * </pre>
+ *
+ * <p>A new file has the same entry in both slots, so a file without a valid slot is damaged.
  */
 final class CommitSlots {
 
@@ -24,28 +28,39 @@ final class CommitSlots {
 
     private int next = BEGIN;
 
-    /** Returns the entry with the highest index, among this one and those in the slots of a file. */
-    static EntryId newest(ByteBuffer file, EntryId known) {
-        EntryId newest = known;
-        for (int at = BEGIN; at < END; at += BLOCK) {
-            if (file.getInt(at + ENTRY) == CheckedFile.checksum(file.slice(at, ENTRY))
-                    && file.getLong(at) > newest.index()) {
-                newest = new EntryId(file.getLong(at), file.getLong(at + Long.BYTES));
-            }
-        }
-        return newest;
+    /** Puts an entry into both slots of a new file. */
+    static ByteBuffer fill(ByteBuffer file, EntryId entry) {
+        byte[] slot = encode(entry).array();
+        return file.put(BEGIN, slot).put(BEGIN + BLOCK, slot);
+    }
+
+    /**
+     * Returns the entry with the higher index.
+     *
+     * @throws CorruptionException when neither slot is valid
+     */
+    static EntryId newest(ByteBuffer file) {
+        return IntStream.of(BEGIN, BEGIN + BLOCK)
+                .filter(at -> file.getInt(at + ENTRY) == CheckedFile.checksum(file.slice(at, ENTRY)))
+                .mapToObj(at -> new EntryId(file.getLong(at), file.getLong(at + Long.BYTES)))
+                .max(Comparator.comparingLong(EntryId::index))
+                .orElseThrow(() -> new CorruptionException(
+                        HistoryStore.FILE, BEGIN, "both copies of the committed entry have a wrong checksum"));
     }
 
     /** Overwrites the older slot, and syncs it. */
     void write(Disk disk, String name, EntryId entry) throws IOException {
-        ByteBuffer slot = ByteBuffer.allocate(ENTRY + Integer.BYTES)
-                .putLong(entry.index())
-                .putLong(entry.term());
-        slot.putInt(CheckedFile.checksum(slot.slice(0, ENTRY)));
         try (Disk.File file = disk.open(name)) {
-            file.write(slot.flip(), next);
+            file.write(encode(entry), next);
             file.force();
         }
         next = next == BEGIN ? BEGIN + BLOCK : BEGIN;
+    }
+
+    private static ByteBuffer encode(EntryId entry) {
+        ByteBuffer slot = ByteBuffer.allocate(ENTRY + Integer.BYTES)
+                .putLong(entry.index())
+                .putLong(entry.term());
+        return slot.putInt(CheckedFile.checksum(slot.slice(0, ENTRY))).flip();
     }
 }

@@ -103,7 +103,7 @@ public final class HistoryStore {
             return decode(FORMAT.unwrap(file));
         }
         Content content = decode(FORMAT.unwrap(file.slice(0, CommitSlots.BEGIN)));
-        return content.with(CommitSlots.newest(file, content.committed()));
+        return content.with(CommitSlots.newest(file));
     }
 
     /** Uses the newest format that a durable identity allows. */
@@ -174,7 +174,7 @@ public final class HistoryStore {
         slots = Optional.empty();
         if (mayHaveSlots) {
             ByteBuffer content = padded(encode(next), CommitSlots.BEGIN - CheckedFile.HEADER);
-            disk.replace(FILE, padded(FORMAT.wrap(content), CommitSlots.END));
+            disk.replace(FILE, CommitSlots.fill(padded(FORMAT.wrap(content), CommitSlots.END), next.committed()));
             slots = Optional.of(new CommitSlots());
         } else {
             FORMAT.write(disk, encode(next));

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The file {@code history}. */
 final class HistoryStoreTest {
@@ -124,6 +126,20 @@ final class HistoryStoreTest {
         disk.flip(HistoryStore.FILE, CommitSlots.BEGIN + 6, 0);
 
         assertThat(reopened().committed()).isEqualTo(new EntryId(2, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void theLossOfBothSlotsIsDamage(int commits) throws IOException {
+        try (Storage storage = withEntries(FormatLevel.SIXTH)) {
+            LongStream.rangeClosed(1, commits)
+                    .forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
+        }
+        try (Disk.File file = disk.open(HistoryStore.FILE)) {
+            file.write(ByteBuffer.allocate(CommitSlots.END - CommitSlots.BEGIN), CommitSlots.BEGIN);
+        }
+
+        assertThatThrownBy(this::open).isInstanceOf(CorruptionException.class).hasMessageContaining("both copies");
     }
 
     @Test
