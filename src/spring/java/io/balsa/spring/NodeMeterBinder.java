@@ -15,12 +15,16 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Registers the metrics of a node. Micrometer does not say when a registry reads its gauges, so a thread asks the node
- * for its status once a second.
+ * for its status once a second. Shards are asked less often when there are many, so that idle ones stay cheap.
  */
 final class NodeMeterBinder implements MeterBinder, AutoCloseable {
+    private static final int SHARDS_A_SECOND = 16;
+
     private final ApplicationNode node;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(OwnThreads.named("balsa-meters"));
+
+    private int secondsUntilShards;
 
     NodeMeterBinder(ApplicationNode node) {
         this.node = node;
@@ -38,7 +42,10 @@ final class NodeMeterBinder implements MeterBinder, AutoCloseable {
     }
 
     private void update(RaftMeters meters, ShardMeters ofShards) {
-        ofShards.update(node.nodes()).toCompletableFuture().join();
+        if (--secondsUntilShards <= 0) {
+            ofShards.update(node.nodes()).toCompletableFuture().join();
+            secondsUntilShards = Math.toIntExact(node.shards().views().count()) / SHARDS_A_SECOND;
+        }
         Optional<Status> status = node.status();
         status.ifPresentOrElse(meters::show, meters::showNothing);
     }

@@ -56,6 +56,17 @@ final class IdleShardsTest {
     }
 
     @Test
+    void aRequestForTheStatusStartsNoTimer() {
+        shards.pass(10_000);
+        long before = shards.handled();
+
+        cluster.nodes().forEach(node -> cluster.askStatus(GROUP, node));
+        shards.pass(5000);
+
+        assertThat(shards.handled() - before).isEqualTo(3);
+    }
+
+    @Test
     void whatHasATimeToLiveExpiresOnTime() {
         shards.pass(10_000);
         cluster.write(GROUP, leader);

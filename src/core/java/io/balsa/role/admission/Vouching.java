@@ -3,6 +3,7 @@ package io.balsa.role.admission;
 import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Edition;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
@@ -21,7 +22,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Lets the server of a shard rest while the pulses of the nodes vouch for its peers. Every message starts the ticks
- * again, and only a tick that has found no work ends them, so no handler has to remember to wake the server.
+ * again, and only a tick that has found no work ends them, so no handler has to remember to wake the server. The
+ * requests of monitoring are the exception: they change nothing, and would keep all shards awake.
  *
  * <p>Only sound voters at format level 6 take part. Any other server, and the main group, sends and gets heartbeats and
  * greetings at every interval.
@@ -149,10 +151,11 @@ public final class Vouching {
      */
     public void afterMessage(RaftMessage message, boolean leads, Optional<NodeId> follows) {
         Clock clock = node.clock();
-        if (message != Local.Tick.HEARTBEAT) {
+        boolean onlyReads = message instanceof AdminRequest.GetStatus || message instanceof AdminRequest.GetCondition;
+        if (message != Local.Tick.HEARTBEAT && !onlyReads) {
             clock.heartbeats().resume();
         }
-        if (message != Local.Tick.HELLO && !clock.heartbeats().isResting()) {
+        if (message != Local.Tick.HELLO && !onlyReads && !clock.heartbeats().isResting()) {
             clock.hellos().resume();
         }
         Presence shown = presence.orElseThrow();

@@ -7,9 +7,11 @@ import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.sim.fixture.ClusterEnvironment;
@@ -176,6 +178,17 @@ public final class ShardedCluster {
                 ClientRequest.Query.ANY_AGE,
                 new byte[1][1]));
         required.add(checkedCommits(group));
+    }
+
+    /** Asks for a status, as the metrics do, and ignores the answer. */
+    public void askStatus(String group, ShardedNode node) {
+        Target target = new Target(SimEnvironment.CLUSTER, group);
+        environment
+                .system()
+                .<AdminReply>boot(
+                        "monitor-" + node.id(),
+                        process -> Behaviors.ignore(),
+                        monitor -> node.receive(new AdminRequest.GetStatus(target, 1, monitor)));
     }
 
     /** All other nodes see the connection from this one end. */
