@@ -66,6 +66,16 @@ final class Pulses {
         links.values().stream().filter(PulseLink::isHeard).forEach(link -> tell(link, Set.of(group)));
     }
 
+    /** Whether a shard relies on pulses, and those that arrive are from too few of its voters for an election. */
+    boolean lacksMajority(String group) {
+        Set<NodeId> others =
+                states.containsKey(group) ? states.get(group).peers().keySet() : Set.of();
+        long heard = others.stream()
+                .filter(peer -> links.containsKey(peer) && links.get(peer).isHeard())
+                .count();
+        return 2 * (heard + 1) <= others.size() + 1;
+    }
+
     /** The delay in nanoseconds with which this node reaches half of those that it hears. */
     long majorityDelay() {
         return majorityDelay;

@@ -113,8 +113,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .build();
     }
 
-    /**
-     * The main group gets all that is for no shard, and refuses what is foreign. */
+    /** The main group gets all that is for no shard, and refuses what is foreign. */
     private Behavior<Object> route(String group, RaftMessage message) {
         RunningShard shard = running.get(group);
         if (shard != null) {
@@ -155,7 +154,8 @@ public final class ShardHost extends AbstractBehavior<Object> {
         starts.tick(
                 patience,
                 group -> running.containsKey(group)
-                        && running.get(group).leader().isPresent());
+                        && running.get(group).leader().isPresent(),
+                pulses::lacksMajority);
         if (++ticks % Math.max(1, timing.hello().toNanos() / interval) == 0) {
             servers.shards().news().noteHeard(pulses.clockOffsets());
             int awake = 0;

@@ -36,13 +36,14 @@ final class ShardStarts {
         proceed();
     }
 
-    /** @param timeout the election timeout in force, in ticks */
-    void tick(long timeout, Predicate<String> knowsLeader) {
+    /**
+     * @param timeout the election timeout in force, in ticks
+     * @param lacksMajority whether too few nodes of a shard are heard, so that it is of no use to wait for its leader
+     */
+    void tick(long timeout, Predicate<String> knowsLeader, Predicate<String> lacksMajority) {
         ticks++;
-        startedAt
-                .entrySet()
-                .removeIf(one ->
-                        ticks - Math.max(one.getValue(), COLD) > PATIENCE * timeout || knowsLeader.test(one.getKey()));
+        startedAt.keySet().removeIf(ticks > COLD ? knowsLeader.or(lacksMajority) : knowsLeader);
+        startedAt.values().removeIf(since -> ticks - Math.max(since, COLD) > PATIENCE * timeout);
         proceed();
     }
 
