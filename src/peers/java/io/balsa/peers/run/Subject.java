@@ -39,14 +39,21 @@ public record Subject(String name, String system, Path jdk, Path distribution, L
 
     /** Returns the command for a JVM of this system. All systems get the same heap and collector. */
     public ProcessBuilder java(Class<?> main, String... arguments) {
-        String balsa = system.equals(BALSA) ? distribution.resolve("lib") + "/*:" : "";
         List<String> command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
         command.addAll(List.of("-Xms512m", "-Xmx2g", "-XX:+UseG1GC", "-Djava.net.preferIPv4Stack=true"));
         command.addAll(List.of("-Duser.home=" + Child.FOLDER, "-Djava.io.tmpdir=" + Child.FOLDER));
         command.addAll(List.of("-Dcompare.folder=" + Child.FOLDER, "-Dcompare.distribution=" + distribution));
         command.addAll(options);
-        command.addAll(List.of("-cp", balsa + System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of("-cp", classPath(), main.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
+    }
+
+    /** Leaves out Balsa's classes of this build, which would mix with those of another distribution. */
+    private String classPath() {
+        String own = System.getProperty("java.class.path");
+        return system.equals(BALSA)
+                ? distribution.resolve("lib") + "/*:" + own.replaceAll(":[^:]*/(core|server)/classes(?=:|$)", "")
+                : own;
     }
 }
