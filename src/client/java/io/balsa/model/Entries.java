@@ -51,18 +51,38 @@ public final class Entries implements Iterable<LogEntry> {
 
     /** Encodes consecutive entries. */
     public static Entries of(List<LogEntry> entries) {
+        return encode(entries.stream().map(LogEntry::payload).toList(), (slot, out, crc) -> {
+            LogEntry entry = entries.get(slot);
+            EntryCodec.write(entry.index(), entry.term(), entry.time(), entry.payload(), out, crc);
+        });
+    }
+
+    /** Encodes consecutive entries of one term and time, without an object for each. */
+    @InternalApi
+    public static Entries from(EntryId first, long time, List<Payload> payloads) {
+        return encode(
+                payloads,
+                (slot, out, crc) ->
+                        EntryCodec.write(first.index() + slot, first.term(), time, payloads.get(slot), out, crc));
+    }
+
+    private interface SlotWriter {
+        void write(int slot, ByteBuffer out, CRC32C crc);
+    }
+
+    private static Entries encode(List<Payload> payloads, SlotWriter writer) {
         int bound = 0;
-        for (LogEntry entry : entries) {
-            bound += EntryCodec.bound(entry.payload());
+        for (Payload payload : payloads) {
+            bound += EntryCodec.bound(payload);
         }
         ByteBuffer out = ByteBuffer.allocate(bound);
-        int[] starts = new int[entries.size() + 1];
+        int[] starts = new int[payloads.size() + 1];
         CRC32C crc = new CRC32C();
-        for (int i = 0; i < entries.size(); i++) {
-            EntryCodec.write(entries.get(i), out, crc);
-            starts[i + 1] = out.position();
+        for (int slot = 0; slot < payloads.size(); slot++) {
+            writer.write(slot, out, crc);
+            starts[slot + 1] = out.position();
         }
-        Entries block = new Entries(exactly(out), starts, 0, entries.size());
+        Entries block = new Entries(exactly(out), starts, 0, payloads.size());
         block.checkOrder();
         return block;
     }
@@ -88,7 +108,7 @@ public final class Entries implements Iterable<LogEntry> {
      */
     public static Entries validPrefix(byte[] bytes) {
         ByteBuffer block = ByteBuffer.wrap(bytes);
-        int[] starts = new int[16];
+        int[] starts = new int[countSizes(block) + 1];
         int count = 0;
         CRC32C crc = new CRC32C();
         for (int size = EntryCodec.sizeAt(block, 0); size > 0; size = EntryCodec.sizeAt(block, starts[count])) {
@@ -97,12 +117,17 @@ public final class Entries implements Iterable<LogEntry> {
                 break;
             }
             count++;
-            if (count == starts.length) {
-                starts = Arrays.copyOf(starts, 2 * count);
-            }
             starts[count] = at + size;
         }
         return new Entries(block, starts, 0, count);
+    }
+
+    private static int countSizes(ByteBuffer block) {
+        int count = 0;
+        for (int at = 0; EntryCodec.sizeAt(block, at) > 0; at += EntryCodec.sizeAt(block, at)) {
+            count++;
+        }
+        return count;
     }
 
     /** Joins consecutive blocks. */

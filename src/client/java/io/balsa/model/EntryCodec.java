@@ -69,11 +69,11 @@ final class EntryCodec {
     }
 
     /** Writes the entry at the buffer's position and moves the position to its end. */
-    static void write(LogEntry entry, ByteBuffer out, CRC32C crc) {
+    static void write(long index, long term, long time, Payload payload, ByteBuffer out, CRC32C crc) {
         int start = out.position();
         out.position(start + CHECKED_FROM);
-        out.putLong(entry.index()).putLong(entry.term()).putLong(entry.time());
-        writePayload(entry.payload(), out);
+        out.putLong(index).putLong(term).putLong(time);
+        writePayload(payload, out);
         out.putInt(start, out.position() - start);
         out.putInt(start + 4, checksum(out.array(), start, out.position() - start, crc));
     }

@@ -69,6 +69,9 @@ public record HostedMachine(
 
     /** Applies a command, without allocating an {@link Origin} for a machine that takes none. */
     public byte[] apply(long index, long time, long session, byte[] command) {
+        if (group.isPresent()) {
+            return group.get().apply(index, time, session, command);
+        }
         return timed.isPresent() ? apply(new Origin(index, time, session), command) : code.apply(index, command);
     }
 

@@ -164,4 +164,10 @@ public final class HostedMachines {
         });
         return names;
     }
+
+    /** Gives a command to the machine that it names. */
+    byte[] apply(long index, long time, long session, byte[] command) {
+        HostedMachine machine = machineFor(command);
+        return machine == null ? MachineAddress.unknown() : machine.apply(index, time, session, contentOf(command));
+    }
 }

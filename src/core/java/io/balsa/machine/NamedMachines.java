@@ -110,8 +110,7 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
 
     @Override
     public byte[] apply(Origin origin, byte[] command) {
-        HostedMachine machine = members.machineFor(command);
-        return machine == null ? MachineAddress.unknown() : machine.apply(origin, members.contentOf(command));
+        return members.apply(origin.index(), origin.time(), origin.session(), command);
     }
 
     @Override

@@ -31,9 +31,10 @@ final class SectionFile {
         DataOutputStream out = new DataOutputStream(to);
         out.writeInt(MAGIC);
         out.writeInt(sections.size());
+        byte[] buffer = new byte[PIECE];
         for (Map.Entry<String, SnapshotPart> section : sections.entrySet()) {
             out.writeUTF(section.getKey());
-            Pieces pieces = new Pieces(out);
+            Pieces pieces = new Pieces(out, buffer);
             Interrupts.clearing(section.getValue()).write(pieces);
             pieces.end();
         }
@@ -58,11 +59,12 @@ final class SectionFile {
     /** Cuts what is written into pieces. */
     private static final class Pieces extends OutputStream {
         private final DataOutputStream out;
-        private final byte[] piece = new byte[PIECE];
+        private final byte[] piece;
         private int size;
 
-        Pieces(DataOutputStream out) {
+        Pieces(DataOutputStream out, byte[] piece) {
             this.out = out;
+            this.piece = piece;
         }
 
         @Override

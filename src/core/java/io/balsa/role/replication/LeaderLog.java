@@ -3,11 +3,9 @@ package io.balsa.role.replication;
 import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.role.state.Node;
 import io.balsa.role.time.LeaderTime;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The end of the log as its leader sees it: makes the entries of this term, and knows where they begin. */
@@ -43,13 +41,8 @@ public final class LeaderLog {
 
     /** Creates entries of this term from the payloads and sends them to this server's disk and to all followers. */
     public Entries append(List<Payload> payloads) {
-        long next = node.log().last().index() + 1;
-        long now = time.now();
-        List<LogEntry> entries = new ArrayList<>(payloads.size());
-        for (Payload payload : payloads) {
-            entries.add(new LogEntry(new EntryId(next++, node.currentTerm()), now, payload));
-        }
-        Entries block = Entries.of(entries);
+        EntryId first = new EntryId(node.log().last().index() + 1, node.currentTerm());
+        Entries block = Entries.from(first, time.now(), payloads);
         node.append(block);
         if (node.log().configurationIndex() >= block.first().index()) {
             followers.applyConfiguration();

@@ -21,10 +21,11 @@ final class CostTest {
     private static final int COMMANDS = 1_920;
 
     /**
-     * Memory may differ, because code that has been compiled allocates less. Everything else is the same every time.
+     * The stored memory is that with C1 alone; the optimizing compiler avoids some objects. Everything else is the same
+     * every time.
      */
     private static final List<Figure> FIGURES = List.of(
-            new Figure("bytes allocated", Cost::allocated, 0.6, 1.25),
+            new Figure("bytes allocated", Cost::allocated, 0.6, 1.08),
             new Figure("events (messages that actors handle, timers, arrivals)", Cost::events, 0.9, 1.02),
             new Figure("timers started", Cost::timers, 0.9, 1.02),
             new Figure("messages between processes", Cost::messages, 0.9, 1.02),
@@ -59,8 +60,8 @@ final class CostTest {
 
     private static Stream<Load> loads() {
         return Stream.of(
-                new Load(1, new Cost(47_000, 33.5, 5.32, 5.40, 3.0, 3.0)),
-                new Load(48, new Cost(4_350, 0.697, 0.111, 0.1135, 0.063, 0.063)));
+                new Load(1, new Cost(51_500, 33.5, 5.32, 5.40, 3.0, 3.0)),
+                new Load(48, new Cost(3_920, 0.697, 0.111, 0.1135, 0.063, 0.063)));
     }
 
     @ParameterizedTest
@@ -76,10 +77,10 @@ final class CostTest {
         byte[] order = new Orders().encode(new Orders.Order(10));
         assertAll(
                 () -> check(
-                        new Load(48, new Cost(9_100, 0.697, 0.111, 0.1135, 0.125, 0.063)),
+                        new Load(48, new Cost(8_950, 0.697, 0.111, 0.1135, 0.125, 0.063)),
                         new BareCluster(Bank::new, transfer::clone)),
                 () -> check(
-                        new Load(48, new Cost(18_200, 0.697, 0.111, 0.1135, 0.125, 0.063)),
+                        new Load(48, new Cost(18_050, 0.697, 0.111, 0.1135, 0.125, 0.063)),
                         new BareCluster(Orders::new, order::clone)));
     }
 
