@@ -4,32 +4,31 @@
  * <p>Programs begin with {@link io.balsa.client.BalsaClient}: {@code submit}, {@code read}, {@code subscribe}, {@code
  * admin()} and {@code machine(name)}. Three classes implement it: {@link io.balsa.Raft} (a node in the program's
  * process), {@code client.Connection} (a cluster elsewhere) and {@code client.MachineClient} (one named machine). A
- * state machine extends {@code typed.TypedMachine} or implements {@code machine.StateMachine}, or extends {@code
- * machine.DiskMachine}; locks, elections and shared values are in {@code coordination.Coordination}.
+ * state machine extends {@code typed.TypedMachine} or {@code machine.DiskMachine}, or implements {@code
+ * machine.StateMachine}. Locks, elections and shared values are in {@code coordination.Coordination}.
  *
  * <p>The sources have eight modules. Packages are below {@code io.balsa}:
  *
  * <pre>
- * src/client    what a program calls, and the way in over HTTP, without Pekko: client, coordination, and the values of
- *               other packages that they need. The core's jar has these classes too; config.JarVersions refuses a
- *               mix of two versions
+ * src/client    the client API and its HTTP transport, without Pekko: client, coordination, and the value classes that
+ *               they need. The core's jar has these classes too; config.JarVersions refuses a mix of two versions
  * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
- *               protocol, role, shard, startup, journal, storage, store, machine, client, config, tls, transport,
- *               threads, platform, trace, measure, monitor, warmup, node; typed (machines of records); and the
- *               machines kv and lock; shard (several groups in one node)
+ *               protocol, role, startup, journal, storage, store, machine, client, config, tls, transport, threads,
+ *               platform, trace, measure, monitor, warmup, node; typed (typed state machines); kv and lock (the
+ *               built-in state machines); shard (several groups in one node)
  * src/rocksdb   the engine for state on disk (rocksdb); no other module has native code
- * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and what
- *               the command line and HTTP both show (show)
+ * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and the
+ *               output that the command line and HTTP share (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, and streams
  * src/spring    the starter for Spring Boot (spring), one for clients, and their tests; no other module knows Spring
- * src/testkit   for the tests of programs (testkit): real nodes in one JVM, and the simulator (sim),
- *               which runs whole clusters in one thread and virtual time, repeated from a seed
- * src/test      the tests of all other modules; paper has one class for each section of the paper, and sim
+ * src/testkit   for testing applications (testkit): real nodes in one JVM, and the simulator (sim), which runs whole
+ *               clusters in one thread and in virtual time, reproducibly from a seed
+ * src/test      the tests of all other modules; paper has one class for each section of the paper, and sim has
  *               Balsa's own faults and checks for the simulator
  * </pre>
  *
- * <p>From "In Search of an Understandable Consensus Algorithm (Extended Version)" (the paper) and Ongaro's dissertation
- * (the thesis) to the classes:
+ * <p>These classes implement "In Search of an Understandable Consensus Algorithm (Extended Version)" (the paper) and
+ * Ongaro's dissertation (the thesis):
  *
  * <pre>
  * Figure 2, State            persistent: storage.HardState, storage.SegmentedLog; volatile: role.state.Node,
@@ -56,7 +55,7 @@
  *                            role.replication.SnapshotSender, role.replication.SnapshotTransfer
  * </pre>
  *
- * <p>A command passes these classes from the socket to the disk and back:
+ * <p>A command passes through these classes, from the socket to the disk and back:
  *
  * <pre>
  * client      client.RequestQueue, client.delivery.RequestDispatcher: batch commands and send them to the leader
@@ -76,6 +75,7 @@
  *   what a server does with a message           role.Role for all roles; then role.Follower#rules, role.Leader#rules,
  *                                               and so on
  *   a vote is refused while a leader is heard   role.Role#disturbs, role.Role#onPreVote, role.lease.VoterLease
+ *   a closed connection starts the election     role.election.CampaignTimer
  *   a leader steps down                         role.election.CheckQuorum (no majority), role.Role#adoptTerm (newer
  *                                               term), role.Leader#reconfigure (removed),
  *                                               role.election.LeadershipTransfer (on request),
@@ -83,23 +83,24 @@
  *   which entries a follower gets next          role.replication.Replication, with a role.replication.Progress for each
  *                                               follower
  *   a peer has another history                  role.history has the overview; role.admission.HistoryAdmission
- *   an empty node founds no second cluster      role.discovery.Founding
+ *   an empty node waits before it bootstraps    role.discovery.Founding
  *   a peer falls silent                         role.peer.PeerLink; transport.LinkWatch replaces its connections
+ *   an idle shard stops its timers              role.admission.Vouching, shard.Pulses
  *   a member moves to another address           role.peer.MemberAddresses; role.membership.Reconfiguration records it
- *   timeouts grow on a slow machine             role.peer.LinkDelay measures, role.time.ElectionTimeout follows
+ *   timeouts grow on a slow host                role.peer.LinkDelay measures, role.time.ElectionTimeout follows
  *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.membership.Reconfiguration; role.membership.CatchUp says when it
- *                                               has caught up, model.Configuration#isLearner who is one
- *   numbered nodes found a cluster, or join it  role.discovery has Founding; Joining asks, JoinRequests
+ *                                               has caught up, model.Configuration#isLearner identifies it
+ *   numbered nodes bootstrap or join a cluster  role.discovery has Founding; Joining asks, JoinRequests
  *                                               answers; config.DiscoveryReader finds the node's name
  *
  * Disk and snapshots
- *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also tells it from corruption
+ *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also detects corruption
  *   an acknowledgement waits for its sync       role.Follower#onPersisted and role.Leader#onPersisted, after
  *                                               journal.Journal#onFlush
  *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
  *   the disk is full                            journal.Journal, storage.StorageFullException
- *   files of the data folder vanish             storage.GuardedDisk under a running server, storage.LogEnd at a start
+ *   files of the data folder vanish             storage.GuardedDisk while running, storage.LogEnd at startup
  *   a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
  *   a snapshot is cut into chunks               storage.SnapshotStore#chunk; role.replication.SnapshotSender
  *                                               asks for each chunk, role.replication.SnapshotTransfer limits those in
@@ -115,15 +116,15 @@
  *   a write reaches the engine                  store.Space, store.BufferedStore, store.EngineWriter
  *   a snapshot gets its files                   store.Checkpoint, storage.FilePool; freed by storage.SnapshotRetention
  *   a follower skips the files that it has      storage.PackedSnapshot, storage.IncomingFiles
- *   a file is damaged, or room is short         machine.disk has StoreHost and StoreFileCheck;
+ *   a file is damaged, or disk space is low     machine.disk has StoreHost and StoreFileCheck;
  *                                               role.replica.Refill#onDamage
  *   a query runs on another thread              machine.query.BackgroundQueries
  *   the key-value store moves to disk or back   kv.Placement; role.replica.Quotas says which quota applies
  *
  * Clients and state machines
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
- *                                               servers and repeats requests
- *   a client on HTTP changes its node           client.tunnel.Failover, for client.HttpTransport; http.tunnel is the
+ *                                               servers and retries requests
+ *   an HTTP client switches to another node     client.tunnel.Failover, for client.HttpTransport; http.tunnel is the
  *                                               node's end
  *   a repeated command is applied once          machine.session.Sessions#apply
  *   a session ends                              machine.session.Sessions: closed or expired; SessionLimits: too many
@@ -137,9 +138,9 @@
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
  *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
  *   a reader gets events                        typed.EventSubscription asks, typed.effect.KeptEvents answers
- *   a value is shown to survive its bytes       typed.json.TypeTrial, typed.StateReadBack, machine.version.ReplayCheck
- *   a command finds its named machine           machine.HostedMachines, model.MachineAddress
- *   what a machine can do                       machine.HostedMachine
+ *   a type is checked by a round trip           typed.json.TypeTrial, typed.StateReadBack, machine.version.ReplayCheck
+ *   a command finds its named state machine     machine.HostedMachines, model.MachineAddress
+ *   what a state machine can do                 machine.HostedMachine
  *   a subscriber gets entries                   client.LogSubscription; client.ClientSubscriptions chooses a server,
  *                                               where machine.apply.Subscriptions sends them
  *   a watch learns of a change                  coordination.Watch sends a query that waits in
@@ -150,7 +151,7 @@
  *   a release overtakes other work              lock.LockProtocol names the commands, protocol.Urgency recognizes them;
  *                                               in a client, client.delivery.UrgentRequests
  *   a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
- *                                               or a stage of it
+ *                                               or a stage from it
  *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor
  *   one instance of a reader gets the events    coordination.ReaderInstance, coordination.HandlerLoop
  *   the date reaches a handler                  role.replica.VoterClocks, role.replica.DateStamps; typed.effect.LogDate
@@ -166,7 +167,7 @@
  *                                               tls.VerifiedAddresses#verify binds it to an address
  *   a peer's message is refused                 role.admission.PeerAdmission: other cluster, other data folder, or
  *                                               forged sender
- *   bin/node.sh runs a user's machine           launcher.NodeMachines; show.machine.JsonClient sends it JSON
+ *   bin/node.sh runs a user's state machine     launcher.NodeMachines; show.machine.JsonClient sends it JSON
  *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
  *   keys are exported or imported               cli.bulk has the overview; cli.bulk.Export, cli.bulk.Import
  *   diagnose finds a problem                    show.diagnosis.Diagnosis
@@ -174,14 +175,14 @@
  *   a pod stops, leaves or joins again          cli.AwaitStopVerb with cli.pod.StopRule and cli.pod.ShrinkRule;
  *                                               cli.AwaitVoteVerb; cli.pod.Pod asks Kubernetes
  *   an operator changes or verifies a cluster   client.Administration, for client.Admin, the verbs and the routes
- *   a test simulates a user's machine           testkit.Simulation, sim.machine.MachineRun, sim.replay.ReplayChecks
+ *   a test simulates a user's state machine     testkit.Simulation, sim.machine.MachineRun, sim.replay.ReplayChecks
  *   a test checks timers, waiters and events    testkit.MachineTestKit; in a simulation sim.effects.EffectModel
  *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter
  *
  * Changes; src/site/markdown/contributing.md has the steps
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  *   add an admin request                        protocol.AdminQuestion has the list
- *   add an ability of machines                  an interface in machine, and a component of machine.HostedMachine
+ *   add an ability of state machines            an interface in machine, and a component of machine.HostedMachine
  *   add a kind of quota                         role.replica.Quotas agrees on it, machine.quota.Quota enforces it
  *   add a fault to the simulator                sim.plan.FaultKind, sim.faults.FaultInjector
  *   add a key-value operation                   kv.KvCommand
@@ -197,10 +198,9 @@
  * <p>A reading order: {@code model} (values), {@code protocol} (messages), {@code role.Role} and the four roles
  * (rules), {@code journal} and {@code storage} (disk), {@code machine} (state machine), {@code client} and {@code
  * io.balsa.Raft} (use). {@code trace} records what a server does, and {@code storage.offline} examines the folder of a
- * stopped one. The rules that hold the code together, with their reasons, are in {@code
- * src/site/markdown/decisions.md}.
+ * stopped server. The design rules and their reasons are in {@code src/site/markdown/decisions.md}.
  *
- * <p>Programs may use every class that is not marked with {@link io.balsa.InternalApi}. The classes
- * for programs have Javadoc, and later versions keep them.
+ * <p>Programs may use every class that is not marked with {@link io.balsa.InternalApi}. These classes have Javadoc,
+ * and later versions keep them.
  */
 package io.balsa;
