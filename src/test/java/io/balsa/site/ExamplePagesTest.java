@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExamplePagesTest {
     @ParameterizedTest
     @CsvSource({
+        "../../../README.md, Tickets, machine",
+        "../../../README.md, ReadmeExampleTest, actor",
         "embedding.md, EmbeddingExampleTest, submit",
         "embedding.md, EmbeddingExampleTest, subscribe",
         "embedding.md, EmbeddingExampleTest, admin",
@@ -47,9 +49,10 @@ final class ExamplePagesTest {
         int begin = index(source, "// begin " + part);
         int end = index(source, "// end " + part);
         String code = String.join("\n", source.subList(begin + 1, end)).stripIndent();
+        String name = Path.of(page).getFileName() + "-" + Path.of(file).getFileName() + "-" + part;
 
         assertThat(SitePages.read(page))
-                .as(SitePages.writeExpected(page + "-" + Path.of(file).getFileName() + "-" + part, code))
+                .as(SitePages.writeExpected(name, code))
                 .contains("```java\n" + code.strip() + "\n```");
     }
 

@@ -42,23 +42,22 @@ final class PageLinksTest {
     }
 
     @Test
-    void theReadmeListsEveryPage() throws IOException {
-        assertListsEveryPage(README);
+    void theReadmeLinksTheContentsAndOnlyTheMainPages() throws IOException {
+        assertThat(linkedPages(README)).contains(NAVIGATION).hasSizeLessThanOrEqualTo(15);
     }
 
-    /** The site has only the pages of its navigation. */
+    /** The site has only the pages of its navigation. That lists itself too, because the README links to it. */
     @Test
     void theNavigationListsEveryPage() throws IOException {
-        assertListsEveryPage(NAVIGATION);
+        assertThat(linkedPages(NAVIGATION)).containsExactlyInAnyOrderElementsOf(pages());
     }
 
-    private static void assertListsEveryPage(Path list) throws IOException {
-        List<Path> listed = links(list).stream()
-                .map(link -> list.resolveSibling(link.group(1)))
+    private static List<Path> linkedPages(Path page) throws IOException {
+        return links(page).stream()
+                .map(link -> page.resolveSibling(link.group(1)).normalize())
+                .filter(pages()::contains)
+                .distinct()
                 .toList();
-        assertThat(pages())
-                .filteredOn(page -> !page.equals(README) && !page.equals(NAVIGATION))
-                .allMatch(listed::contains);
     }
 
     private static List<Path> pages() throws IOException {
