@@ -13,6 +13,8 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
+import io.balsa.site.SitePages;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +39,9 @@ final class OperatorPagesIT {
             {"key":"L2FwcC9ub2Rl","create_revision":5,"mod_revision":5,"version":1,"value":"dXA=",\
             "lease":3392796885021878793}],"count":3}
             """;
+
+    private static final Pattern LAST_ENTRY = Pattern.compile("(?<=bytes, the last |up to )\\(\\d+@\\d+\\)");
+    private static final Pattern HISTORY = Pattern.compile("\\p{XDigit}{16}(?= \\(founded\\)[;\\n])");
 
     @TempDir
     private Path folder;
@@ -93,8 +100,25 @@ final class OperatorPagesIT {
         page.show("--data data/node-3/main");
         page.show("log verify");
         page.save("survivor.conf");
-        page.show("--dry-run");
-        assertThat(page.show("--i-accept-data-loss")).contains("the new members are entry");
+        String planned = page.show("--dry-run");
+        assertThat(page.show("--i-accept-data-loss")).startsWith(planned).contains("the new members are entry");
+        assertOneFolderIsShown(LAST_ENTRY);
+        assertOneFolderIsShown(HISTORY);
+    }
+
+    /**
+     * A reader compares the outputs of {@code log verify}, the dry run and the real run. Each is rewritten only when
+     * its words change, so they could come from different runs, and {@code recover} would seem to lose entries.
+     */
+    private static void assertOneFolderIsShown(Pattern fact) throws IOException {
+        List<String> shown = fact.matcher(SitePages.read("backup.md"))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertThat(shown).hasSize(3);
+        assertThat(shown)
+                .as("backup.md mixes runs: empty the outputs of its commands, and run with -Dbalsa.pages=write")
+                .containsOnly(shown.get(0));
     }
 
     @Test
