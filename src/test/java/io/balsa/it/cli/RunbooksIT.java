@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -178,12 +179,12 @@ final class RunbooksIT {
         });
     }
 
+    /** A node that fails within this JVM can leave a connection open, so the wait for its answer ends with the node. */
     private boolean isHeld(int id) {
-        try {
-            return nodes.get(id, "/ready").text().contains("poison-command");
-        } catch (Exception stopping) {
-            return false;
-        }
+        CompletableFuture<Boolean> held = nodes.sendAsync(id, "GET /ready", "")
+                .handle((ready, stopping) -> ready != null && ready.text().contains("poison-command"));
+        CompletionStage<Boolean> stopped = nodes.raft(id).whenStopped().handle((done, failure) -> false);
+        return Waiting.join(held.applyToEither(stopped, first -> first));
     }
 
     /** Runs the commands of a section, with other words for its examples. Returns the output of each. */
