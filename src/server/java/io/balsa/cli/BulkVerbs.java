@@ -110,7 +110,7 @@ final class BulkVerbs {
                 names = "--leases",
                 paramLabel = "HOW",
                 converter = LeasesConverter.class,
-                description = "For keys with a lease of etcd: skip, forever, or a time to live as in 60s.")
+                description = "For keys with an etcd lease or a Consul session: skip, forever, or a TTL such as 60s.")
         private Optional<Leases> leases = Optional.empty();
 
         @Option(names = "--other-group", description = "Also imports the export of a shard into another group.")

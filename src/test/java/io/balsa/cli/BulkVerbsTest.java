@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +11,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.kv.KvCommand;
 import io.balsa.model.FormatLevel;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -26,7 +28,7 @@ final class BulkVerbsTest {
             {"balsaExport":1,"entries":[
             {"key":"app/binary","value":"/wAK","encoding":"base64"},
             {"key":"app/empty","value":""},
-            {"key":"app/lines","value":"Grüße\\n\\"x\\""},
+            {"key":"app/lines","value":"Gr\\u00FC\\u00DFe\\n\\"x\\""},
             {"key":"timed","value":"1","ttlMs":60000},
             {"key":"/wA=","keyEncoding":"base64","value":"2"}
             ]}
@@ -48,6 +50,19 @@ final class BulkVerbsTest {
         assertThat(client.run("export", "app/").text().lines()).hasSize(5);
         assertThat(client.run("export", "--prefix", "app/").text().lines()).hasSize(5);
         assertThat(client.run("export", "--prefix", "app/", "timed").code()).isEqualTo(2);
+    }
+
+    /** Windows PowerShell decodes the output of a program in the console's code page, and writes UTF-16. */
+    @Test
+    void anExportSurvivesTheRedirectionOfPowerShell() {
+        client.run("put", "größe", "Grüße 日本 😀");
+        String decoded = new String(client.run("export").out(), Charset.forName("IBM437"));
+        ClientProcess other = new ClientProcess(new InMemoryCluster());
+
+        other.with(("\ufeff" + decoded.replace("\n", "\r\n")).getBytes(UTF_16LE))
+                .run("import");
+
+        assertThat(other.run("get", "größe").text()).isEqualTo("Grüße 日本 😀\n");
     }
 
     @Test
@@ -103,7 +118,7 @@ final class BulkVerbsTest {
 
     @Test
     void anExportThatIsCutShortAnywhereImportsNothing() {
-        byte[] whole = EXPORT.strip().getBytes(UTF_8);
+        byte[] whole = EXPORT.strip().replace("\\u00FC", "ü").getBytes(UTF_8);
         for (int length = 1; length < whole.length; length++) {
             Result cut = client.with(Arrays.copyOf(whole, length)).run("import");
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.ClientProcess.Result;
 import io.balsa.protocol.Request;
 import java.nio.charset.Charset;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,11 +73,62 @@ final class ImportFormatsTest {
         assertThat(imported.err()).contains("flags: those of 1 key are not imported");
         assertThat(entries())
                 .containsExactly(
-                        "{'key':'web/','value':''},", "{'key':'web/port','value':'80'},", "{'key':'web/ü','value':''}");
+                        "{'key':'web/','value':''},",
+                        "{'key':'web/port','value':'80'},",
+                        "{'key':'web/\\u00FC','value':''}");
+    }
+
+    /** Consul 1.7.3 imports each of these records with the same value. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'key':'k','value':'aGVsbG8='}                                                      | hello
+            {'KEY':'k','VaLue':'aGVsbG8='}                                                      | hello
+            {'LockIndex':0,'Key':'k','Flags':0,'Value':'aGVsbG8=','CreateIndex':1,'Session':''} | hello
+            {'key':'k','value':'aGVs\\r\\nbG8=\\n'}                                             | hello
+            {'key':'k','value':'eA==','value':'aGVsbG8='}                                       | hello
+            {'key':'k','meta':{'value':[1]},'lease':7,'value':'aGVsbG8='}                       | hello
+            {'key':'k'}                                                                         | ``
+            """)
+    void whatConsulImportsGetsTheSameValue(String record, String value) {
+        client.with("[" + record.replace('\'', '"') + "]").run("import");
+
+        assertThat(entries()).containsExactly("{'key':'k','value':'" + value + "'}");
+    }
+
+    @Test
+    void aKeyOfAConsulSessionIsTreatedLikeOneWithALease() {
+        client.with("[{\"Key\":\"leader\",\"Flags\":0,\"Value\":\"bWU=\",\"Session\":\"adf4238a\"}]");
+
+        assertThat(client.run("import").err()).contains("the first is \"leader\"", "--leases");
+        assertThat(entries()).isEmpty();
+        client.run("import", "--leases", "forever");
+        assertThat(entries()).containsExactly("{'key':'leader','value':'me'}");
+    }
+
+    @Test
+    void aListTakenFromTheOutputOfEtcdHasItsKeysInBase64() {
+        client.with(ETCD.substring(ETCD.indexOf('['), ETCD.indexOf(']') + 1)).run("import", "--leases", "skip");
+
+        assertThat(entries()).hasSize(2).contains("{'key':'/app/empty','value':''}");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[]", "{\"header\":{\"revision\":1}}", "{\"kvs\":null,\"count\":0,\"more\":false}"})
+    @CsvSource({
+        "00000000000000000400000000000000edda0ced02000000, is a snapshot or database of etcd, etcdutl snapshot restore",
+        "6d6574612e6a736f6e000000, is a snapshot of Consul, consul kv export",
+        "4242414b00000001, is a backup of Balsa, backup restore",
+        "1f8b0800, is compressed, gunzip",
+        "504b03041400, is compressed, unpack it"
+    })
+    void aBinaryFileIsNamedWithTheNextStep(String start, String cause, String step) {
+        String file = new String(HexFormat.of().parseHex(start), ISO_8859_1);
+
+        assertRefused(file, cause);
+        assertRefused(file, step);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[]", "null", "{\"header\":{\"revision\":1}}", "{\"kvs\":null,\"count\":0,\"more\":false}"})
     void anEmptyResultIsNoMistake(String input) {
         assertThat(client.with(input).run("import").text()).startsWith("created 0,");
     }
@@ -101,6 +153,10 @@ final class ImportFormatsTest {
             [{'key':'k','flags':0,'value':'','namespace':'team'}]    | no namespaces      | true
             [{'key':'k','flags':0,'value':'','partition':'east'}]    | no namespaces      | true
             [{'key':'k','flags':0,'value':'','namespace':'default'}] | no namespaces      | false
+            [{'key':'k','value':'test'}]                             | are plain text     | true
+            [{'Key':'k','Flags':0,'Value':'test','ModifyIndex':3}]   | warning            | false
+            [{'key':'k','flags':0,'value':'','ttlMs':5}]             | first is "ttlMs"   | true
+            [{'key':'k','flags':0,'value':'','lease':5}]             | first is "lease"   | true
             """)
     void whatIsLostGetsAWarning(String input, String warning, boolean warns) {
         Result imported = client.with(input.replace('\'', '"')).run("import");
@@ -120,7 +176,11 @@ final class ImportFormatsTest {
             {'kvs':[{'key':'YQ=='}],'count':1}                      | --keys-only
             {'header':{},'count':7}                                 | --count-only
             {'kvs':[{'key':'YQ==','value':'a b'}]}                  | record 1: "value" is not in base64
-            [{'key':'k','value':'test'}]                            | may be text or base64
+            [{'key':'k','value':'hello world!'}]                    | if the values are plain text
+            [{'key':'k','value':'yes'}]                             | if the values are plain text
+            [{'key':'k','value':8080}]                              | if the values are plain text
+            [{'key':'k','flags':0,'value':'aGVs bG8='}]             | record 1: "value" is not in base64
+            [{'key':'k','value':{'b':1}}]                           | tojson
             {'entries':[~{'key':'a','value':''},~{'key':'b'}]}      | line 3, column 1, record 2: it has no "value"
             {'entries':[{'key':'a','value':''}~{'key':'b'}]}        | line 2, column 1: a comma or a colon is missing
             {'entries':[{'key':'a','value':''},~]}                  | line 1, column 35: remove this comma

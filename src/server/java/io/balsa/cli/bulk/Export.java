@@ -2,6 +2,9 @@ package io.balsa.cli.bulk;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.balsa.InternalApi;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
@@ -10,7 +13,6 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.model.ShardSet;
 import io.balsa.show.ChangeLine;
-import io.balsa.show.Json;
 import io.balsa.show.Output;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -33,6 +35,10 @@ import java.util.function.Consumer;
 public final class Export {
     /** The version of the document, in its field {@code balsaExport}. */
     static final int VERSION = 1;
+
+    /** Only ASCII survives a shell that decodes the output of programs in a code page, as PowerShell does. */
+    private static final JsonMapper ASCII_JSON =
+            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
     private final RemoteKeys keys;
     private final Output output;
@@ -133,11 +139,19 @@ public final class Export {
                 ofSessions++;
             } else {
                 text.writeBytes((progress.done() == 0 ? "\n" : ",\n").getBytes(UTF_8));
-                text.writeBytes(Json.encode(ChangeLine.fields(pair)));
+                text.writeBytes(json(pair));
                 progress.add(1);
             }
         }
         return text.toByteArray();
+    }
+
+    private static byte[] json(KvReply.Listed pair) {
+        try {
+            return ASCII_JSON.writeValueAsBytes(ChangeLine.fields(pair));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private String head(boolean knowsExpiries) {

@@ -21,11 +21,15 @@ enum Format {
     /** A pair of {@code etcdctl get -w json}, or of etcd's HTTP gateway, which writes numbers as texts. */
     ETCD("etcd"),
 
-    /** An entry of {@code consul kv export}. */
+    /** An entry of {@code consul kv export}, or of the answer of its HTTP API, with its field names in lower case. */
     CONSUL("Consul");
 
     static final String KEY = "key";
     static final String VALUE = "value";
+    static final String FLAGS = "flags";
+
+    /** The advice for a bare list whose values may be text, because a text such as "test" is valid base64 too. */
+    static final String LIST_OF_TEXTS = "if the values are plain text, put the list into {\"entries\": LIST}";
 
     private final String system;
 
@@ -40,18 +44,9 @@ enum Format {
         this.system = system;
     }
 
-    /**
-     * Returns the format of a record in a bare list. A key and a value alone do not tell it, and a guess could be wrong
-     * unnoticed: the text "test" is valid base64 too.
-     */
-    static Format of(Map<String, String> fields) throws Mistake {
-        if (fields.containsKey("flags")) {
-            return CONSUL;
-        } else if (fields.containsKey("mod_revision")) {
-            return ETCD;
-        }
-        throw new Mistake("it has no \"flags\" as one of Consul has, so its value may be text or base64;"
-                + " put a list of texts into {\"entries\": LIST}");
+    /** Returns the format of a record in a bare list: that of Consul, unless the list was taken from etcd's output. */
+    static Format of(Map<String, String> fields) {
+        return fields.containsKey("mod_revision") && !fields.containsKey(FLAGS) ? ETCD : CONSUL;
     }
 
     String system() {
@@ -63,11 +58,21 @@ enum Format {
         return switch (this) {
             case BALSA -> List.of(KEY, VALUE, "keyEncoding", "encoding", "ttlMs", "endsWithSession", "valueBytes");
             case ETCD -> List.of(KEY, VALUE, "lease", "version", "create_revision", "mod_revision");
-            case CONSUL -> List.of(KEY, VALUE, "flags", "namespace", "partition");
+            case CONSUL ->
+                List.of(
+                        KEY,
+                        VALUE,
+                        FLAGS,
+                        "namespace",
+                        "partition",
+                        "session",
+                        "lockindex",
+                        "createindex",
+                        "modifyindex");
         };
     }
 
-    /** Returns the pair of a record. A key with a lease of etcd is returned as one that ends with a session. */
+    /** Returns the pair of a record. A key with an etcd lease or a Consul session is one that ends with a session. */
     Listed pair(Map<String, String> fields) throws Mistake {
         if (!fields.containsKey(KEY)) {
             throw new Mistake("it has no \"key\"");
@@ -79,7 +84,7 @@ enum Format {
                         base64(fields, KEY),
                         base64(fields, VALUE),
                         isSet(fields, "lease") ? OptionalLong.of(0) : OptionalLong.empty());
-            case CONSUL -> pair(text(fields, KEY), base64(fields, VALUE), OptionalLong.empty());
+            case CONSUL -> ofConsul(fields);
         };
     }
 
@@ -96,6 +101,15 @@ enum Format {
             throw new Mistake("its value was cut by maxValueBytes");
         }
         return pair(encoded(fields, KEY, "keyEncoding"), encoded(fields, VALUE, "encoding"), ttlMillis(fields));
+    }
+
+    /** A record without flags may have been meant as text, so its base64 must have the padding that Consul requires. */
+    private static Listed ofConsul(Map<String, String> fields) throws Mistake {
+        if (!fields.containsKey(FLAGS) && unwrapped(fields, VALUE).length() % 4 != 0) {
+            throw notBase64(VALUE);
+        }
+        boolean hasSession = !fields.getOrDefault("session", "").isEmpty();
+        return pair(text(fields, KEY), base64(fields, VALUE), hasSession ? OptionalLong.of(0) : OptionalLong.empty());
     }
 
     private static Listed pair(byte[] key, byte[] value, OptionalLong ttlMillis) {
@@ -143,9 +157,18 @@ enum Format {
     /** Returns no bytes for an absent field: etcd leaves out an empty value, and Consul may write null. */
     private static byte[] base64(Map<String, String> fields, String name) throws Mistake {
         try {
-            return Base64.getDecoder().decode(fields.getOrDefault(name, ""));
+            return Base64.getDecoder().decode(unwrapped(fields, name));
         } catch (IllegalArgumentException e) {
-            throw new Mistake("\"" + name + "\" is not in base64");
+            throw notBase64(name);
         }
+    }
+
+    /** Removes the line breaks that base64(1) writes. The JDK's MIME decoder would skip any other character too. */
+    private static String unwrapped(Map<String, String> fields, String name) {
+        return fields.getOrDefault(name, "").replace("\r", "").replace("\n", "");
+    }
+
+    private static Mistake notBase64(String name) {
+        return new Mistake("\"" + name + "\" is not in base64");
     }
 }

@@ -26,8 +26,6 @@ final class JsonInput extends FilterInputStream {
     /** The cause of a mistake is looked for in so many bytes. Files that people write by hand are shorter. */
     private static final int HEAD_BYTES = 1024 * 1024;
 
-    private static final byte[] GZIP = {0x1f, (byte) 0x8b};
-
     private final String name;
     private final ByteArrayOutputStream head = new ByteArrayOutputStream();
     private boolean hasEnded;
@@ -40,11 +38,7 @@ final class JsonInput extends FilterInputStream {
 
     /** Returns a parser that refuses much longer texts than such a value needs, so that its memory has a limit. */
     JsonParser parser(int maxValueBytes) throws IOException {
-        in.mark(GZIP.length);
-        if (Arrays.equals(in.readNBytes(GZIP.length), GZIP)) {
-            throw BulkFailures.badInput(name + " is compressed", "gunzip -c FILE | client.sh import -");
-        }
-        in.reset();
+        BinaryInput.refuse(name, in);
         int longest = (int) Math.min(Integer.MAX_VALUE, 4L * maxValueBytes + Short.MAX_VALUE);
         return JsonFactory.builder()
                 .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * What an import does with the keys that have a lease of etcd, whose time is not in the file.
+ * What an import does with the keys that have an etcd lease or a Consul session, whose time is not in the file.
  *
  * @param skips whether they are left out
  * @param ttlMillis the time to live that they get otherwise; empty when they stay for ever

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 /**
  * Reads the pairs of an input, one at a time. The input is one JSON document or several: an object with {@code entries}
  * is Balsa's, one with {@code kvs} is etcd's, and a list is Consul's. An unknown field is a mistake, because it could
- * be a misspelled expiry.
+ * be a misspelled expiry. Only in a list is it ignored with a warning, because Consul imports such records.
  */
 final class PairReader {
     private static final int MOST_FIELDS = 20;
@@ -35,10 +36,12 @@ final class PairReader {
     private boolean inRecord;
     private long records;
     private long withFlags;
+    private long withoutFlags;
     private long withNamespace;
     private long withValue;
     private boolean inFirstDocument;
     private boolean knowsExpiries = true;
+    private Optional<String> firstIgnoredField = Optional.empty();
 
     /** At most two, which is enough to know that they differ. */
     private final Set<String> shards = new TreeSet<>();
@@ -91,6 +94,11 @@ final class PairReader {
         if (withFlags > 0) {
             warnings.add("Balsa has no flags: those of " + Progress.keys(withFlags) + " are not imported");
         }
+        if (withoutFlags > 0) {
+            warnings.add("the values of " + Progress.keys(withoutFlags)
+                    + " without \"flags\" are decoded from base64, as in Consul; " + Format.LIST_OF_TEXTS);
+        }
+        firstIgnoredField.ifPresent(field -> warnings.add("unknown fields are ignored, the first is " + quoted(field)));
         if (withNamespace > 0) {
             warnings.add("Balsa has no namespaces or partitions: those of " + Progress.keys(withNamespace)
                     + " are not imported; --to-prefix keeps them apart");
@@ -107,7 +115,7 @@ final class PairReader {
 
     private void readDocument() throws IOException {
         isPartial = false;
-        if (parser.hasToken(JsonToken.START_ARRAY)) {
+        if (parser.hasToken(JsonToken.START_ARRAY) || parser.hasToken(JsonToken.VALUE_NULL)) {
             readRecords(Optional.empty());
             notePage(0, 0);
         } else if (parser.hasToken(JsonToken.START_OBJECT)) {
@@ -209,7 +217,7 @@ final class PairReader {
         }
     }
 
-    /** @param format empty when each record must tell it */
+    /** @param format empty for a bare list, in which each record tells its format */
     private void readRecords(Optional<Format> format) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return;
@@ -221,23 +229,40 @@ final class PairReader {
             records++;
             recordStart = parser.currentTokenLocation();
             inRecord = true;
-            Map<String, String> fields = readFields();
+            if (!parser.hasToken(JsonToken.START_OBJECT)) {
+                throw mistake("a record must be an object", JsonInput.FORMATS);
+            }
+            Map<String, String> fields = format.isPresent() ? readFields() : readFieldsAsConsulDoes();
             inRecord = false;
             pairs.accept(pair(format, fields));
         }
     }
 
     private Listed pair(Optional<Format> known, Map<String, String> fields) {
+        Format format = known.orElseGet(() -> Format.of(fields));
+        boolean mayBeText = format == Format.CONSUL && !fields.containsKey(Format.FLAGS);
         try {
-            Format format = known.isPresent() ? known.get() : Format.of(fields);
-            requireKnown(format, fields);
-            withFlags += Format.isSet(fields, "flags") ? 1 : 0;
+            if (known.isPresent()) {
+                requireKnown(format, fields);
+            } else {
+                fields.keySet().stream()
+                        .filter(field -> !format.fields().contains(field))
+                        .forEach(this::ignore);
+            }
+            withFlags += Format.isSet(fields, Format.FLAGS) ? 1 : 0;
+            withoutFlags += mayBeText && fields.containsKey(Format.VALUE) ? 1 : 0;
             withNamespace += hasNamespace(fields) ? 1 : 0;
             withValue += fields.containsKey(Format.VALUE) ? 1 : 0;
             return format.pair(fields);
         } catch (Format.Mistake mistake) {
-            throw BulkFailures.badInput(place() + ": " + mistake.getMessage(), "correct this record, or remove it");
+            throw BulkFailures.badInput(
+                    place() + ": " + mistake.getMessage(),
+                    "correct this record, or remove it" + (mayBeText ? "; " + Format.LIST_OF_TEXTS : ""));
         }
+    }
+
+    private void ignore(String field) {
+        firstIgnoredField = firstIgnoredField.or(() -> Optional.of(field));
     }
 
     private static boolean hasNamespace(Map<String, String> fields) {
@@ -257,24 +282,49 @@ final class PairReader {
 
     /** Returns the fields of a record as texts, without those that are null. */
     private Map<String, String> readFields() throws IOException {
-        if (!parser.hasToken(JsonToken.START_OBJECT)) {
-            throw mistake("a record must be an object", JsonInput.FORMATS);
-        }
         Map<String, String> fields = new HashMap<>();
         Set<String> names = new HashSet<>();
         while (nextField(names)) {
-            String field = parser.currentName();
-            JsonToken token = parser.currentToken();
-            if (token.isStructStart() || names.size() > MOST_FIELDS) {
-                throw mistake(
-                        "a record cannot have this " + quoted(field),
-                        "a value that is JSON must be a text between quotation marks, as jq's tojson makes it");
+            if (names.size() > MOST_FIELDS) {
+                throw misplacedField();
             }
-            if (token != JsonToken.VALUE_NULL) {
-                fields.put(field, parser.getText());
+            readInto(fields, parser.currentName());
+        }
+        return fields;
+    }
+
+    /** Consul ignores unknown fields and the case of names, and takes the last of two fields with the same name. */
+    private Map<String, String> readFieldsAsConsulDoes() throws IOException {
+        Map<String, String> fields = new HashMap<>();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
+            String field = name.toLowerCase(Locale.ROOT);
+            JsonToken token = parser.nextToken();
+            if (field.equals(Format.VALUE) && (token.isNumeric() || token.isBoolean())) { // 8080 is valid base64
+                throw mistake(quoted(name) + " is not in base64", Format.LIST_OF_TEXTS);
+            } else if (Format.CONSUL.fields().contains(field)
+                    || Format.ETCD.fields().contains(field)) {
+                readInto(fields, field);
+            } else {
+                ignore(name);
+                parser.skipChildren();
             }
         }
         return fields;
+    }
+
+    private void readInto(Map<String, String> fields, String field) throws IOException {
+        if (parser.currentToken().isStructStart()) {
+            throw misplacedField();
+        } else if (!parser.hasToken(JsonToken.VALUE_NULL)) {
+            fields.put(field, parser.getText());
+        }
+    }
+
+    private Failure misplacedField() throws IOException {
+        return mistake(
+                "a record cannot have this " + quoted(parser.currentName()),
+                "a value that is JSON must be a text between quotation marks, as jq's tojson makes it");
     }
 
     private Failure mistake(String cause, String hint) {
