@@ -57,6 +57,17 @@ openssl x509 -in root.crt -addreject clientAuth -out root-rejected.crt
 openssl pkcs12 -export -nokeys -in root.crt -passout pass:password-of-tests -out no-keys.p12
 openssl pkcs12 -export -inkey ec.key -in ec.crt -certfile root.crt -passout pass:password-of-tests -out ec.p12
 openssl pkcs12 -in ec.p12 -nodes -passin pass:password-of-tests -out bags.pem
+# store NAME PASSWORD OPTION...
+store() { openssl pkcs12 -export -inkey ec.key -in ec.crt -out "$1.p12" -passout "pass:$2" "${@:3}"; }
+store no-password ''
+store no-password-legacy '' -legacy
+store blanks ' password of tests '
+store camellia password-of-tests -certpbe camellia-256-cbc
+store camellia-key password-of-tests -keypbe camellia-256-cbc
+store md5-mac password-of-tests -macalg md5
+store plain-key password-of-tests -keypbe NONE
+openssl dsaparam -genkey -noout -out dsa.key 2048
+openssl req -x509 -key dsa.key -subj /CN=n1 -days 25600 -out dsa.crt
 rm root.key upper.key lower.key namesake.key
 
 cd ../cfssl

@@ -3,7 +3,6 @@ package io.balsa.tls;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.Collections;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -34,18 +33,13 @@ final class Authorities {
 
     private static KeyStore ofStore(TlsFiles files, byte[] bytes) throws GeneralSecurityException {
         TlsFile file = files.trustStore();
-        char[] password = Pkcs12.password(files.passwordFile(), file);
-        try {
-            KeyStore store = Pkcs12.open(file, bytes, password);
-            if (hasAuthority(store)) {
-                return store;
-            }
-            throw file.unusable("holds no certificate of an authority with the mark that Java needs, which keytool"
-                    + " sets and openssl does not; name the authority's PEM file instead, or make one: openssl pkcs12"
-                    + " -nokeys -cacerts -in '" + file.path() + "' -out ca.pem");
-        } finally {
-            Arrays.fill(password, ' ');
+        KeyStore store = Pkcs12.open(file, bytes, files.passwordFile()).store();
+        if (hasAuthority(store)) {
+            return store;
         }
+        throw file.unusable("holds no certificate of an authority with the mark that Java needs, which keytool"
+                + " sets and openssl does not; name the authority's PEM file instead, or make one: openssl pkcs12"
+                + " -nokeys -cacerts -in '" + file.path() + "' -out ca.pem");
     }
 
     private static boolean hasAuthority(KeyStore store) throws GeneralSecurityException {

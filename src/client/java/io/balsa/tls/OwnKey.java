@@ -3,6 +3,7 @@ package io.balsa.tls;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.UnrecoverableKeyException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,12 +39,13 @@ record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean is
     }
 
     private static OwnKey ofStore(TlsFiles files, byte[] bytes) throws GeneralSecurityException {
-        char[] password = Pkcs12.password(files.passwordFile(), files.keyStore());
+        TlsFile file = files.keyStore();
+        Pkcs12 opened = Pkcs12.open(file, bytes, files.passwordFile());
         try {
-            KeyStore store = Pkcs12.open(files.keyStore(), bytes, password);
-            return new OwnKey(managers(store, password), firstChain(files.keyStore(), store), false);
-        } finally {
-            Arrays.fill(password, ' ');
+            return new OwnKey(managers(opened.store(), opened.password()), firstChain(file, opened.store()), false);
+        } catch (UnrecoverableKeyException locked) {
+            throw file.unusable("holds a key that does not open with the password in " + TlsFiles.PASSWORD_FILE
+                    + ", or has a cipher that Java lacks; correct the password, or " + Pkcs12.conversion(file));
         }
     }
 
@@ -56,7 +58,7 @@ record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean is
             }
         }
         throw file.unusable("holds no key with a certificate; a store from openssl pkcs12 needs -inkey, not -nokeys"
-                + TlsFile.MAKE);
+                + " or -keypbe NONE" + TlsFile.MAKE);
     }
 
     /** The certificates may come in any order, so the key tells which one is that of this process. */

@@ -11,18 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The certificates and keys of a file in PEM (RFC 7468). Text around the blocks is ignored, and a block may begin
- * anywhere in a line, because tools write descriptions there and omit the last line break. A file without blocks may be
- * a certificate in DER.
+ * anywhere in a line, because tools write descriptions there and omit the last line break. A block whose BEGIN line is
+ * commented out is ignored, as in OpenSSL. A file without blocks may be a certificate in DER.
  */
 @InternalApi
 public final class PemFile {
     private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) ([A-Z0-9 .#-]{1,40}?)-----");
     private static final Pattern BROKEN_BOUNDARY = Pattern.compile("--(BEGIN|END) |-----B[A-Z]{0,4}\\s*$");
+    private static final Pattern COMMENT_MARK = Pattern.compile("\\P{Graph}*+[#;/][#;/ \\t]*+");
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=\\s]{64,}");
 
     /** How the start of a BEGIN line looks in base64. */
@@ -38,6 +40,7 @@ public final class PemFile {
     private final byte[] bytes;
     private final String text;
     private final List<PemBlock> blocks = new ArrayList<>();
+    private final List<PemBlock> commentedOut = new ArrayList<>();
 
     /** @throws UnusableFileException when a block lacks its BEGIN line or its END line */
     PemFile(TlsFile file, byte[] bytes) {
@@ -60,17 +63,24 @@ public final class PemFile {
         while (boundary.find() && boundary.group(1).equals("BEGIN")) {
             requireNoBoundary(outside, boundary.start(), line);
             line += lineBreaks(outside, boundary.start());
+            List<PemBlock> kept =
+                    endsWithCommentMark(text.substring(outside, boundary.start())) ? commentedOut : blocks;
             String label = boundary.group(2);
             int start = boundary.end();
             if (!boundary.find() || !boundary.group().equals("-----END " + label + "-----")) {
                 throw new PemBlock(file, label, line, "")
                         .unusable("without its END line, so it is cut off; copy the whole file again");
             }
-            blocks.add(new PemBlock(file, label, line, text.substring(start, boundary.start())));
+            kept.add(new PemBlock(file, label, line, text.substring(start, boundary.start())));
             outside = boundary.end();
             line += lineBreaks(start, outside);
         }
         requireNoBoundary(outside, text.length(), line);
+    }
+
+    private static boolean endsWithCommentMark(String before) {
+        int lineStart = Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1;
+        return COMMENT_MARK.matcher(before.substring(lineStart)).matches();
     }
 
     /** A block whose BEGIN line is damaged must not pass as a description. */
@@ -88,15 +98,15 @@ public final class PemFile {
 
     /** Returns the certificates, of which there is at least one. */
     List<X509Certificate> certificates() {
-        List<X509Certificate> found = blocks.isEmpty()
+        List<X509Certificate> found = blocks.isEmpty() && commentedOut.isEmpty()
                 ? inDer()
                 : blocks.stream()
-                        .filter(block -> CERTIFICATES.contains(block.label()))
+                        .filter(PemFile::isCertificate)
                         .flatMap(block -> certificates(block).stream())
                         .distinct()
                         .toList();
         if (found.isEmpty()) {
-            throw lacks("certificate");
+            throw lacks("certificate", PemFile::isCertificate);
         }
         return found;
     }
@@ -105,11 +115,15 @@ public final class PemFile {
     PemKey key() {
         List<PemBlock> keys = blocks.stream().filter(PemFile::isKey).toList();
         if (keys.isEmpty()) {
-            throw lacks("private key");
+            throw lacks("private key", PemFile::isKey);
         } else if (keys.size() > 1) {
             throw keys.get(1).unusable("after another private key; keep only the key of the certificate");
         }
         return new PemKey(keys.get(0));
+    }
+
+    private static boolean isCertificate(PemBlock block) {
+        return CERTIFICATES.contains(block.label());
     }
 
     private static boolean isKey(PemBlock block) {
@@ -150,7 +164,14 @@ public final class PemFile {
                 .toList();
     }
 
-    private UnusableFileException lacks(String wanted) {
+    private UnusableFileException lacks(String wanted, Predicate<PemBlock> isWanted) {
+        Optional<PemBlock> hidden = commentedOut.stream()
+                .filter(block -> blocks.isEmpty() || isWanted.test(block))
+                .findFirst();
+        if (hidden.isPresent()) {
+            return hidden.get()
+                    .unusable("that is commented out, and no other " + wanted + "; remove the comment marks");
+        }
         return file.unusable(blocks.stream()
                 .flatMap(block -> describe(block).stream())
                 .findFirst()
@@ -169,7 +190,7 @@ public final class PemFile {
         } else if (isKey(block)) {
             return Optional.of("a private key" + whereFilesBelong());
         }
-        return Optional.of("a certificate" + whereFilesBelong()).filter(any -> CERTIFICATES.contains(block.label()));
+        return Optional.of("a certificate" + whereFilesBelong()).filter(any -> isCertificate(block));
     }
 
     private String whereFilesBelong() {

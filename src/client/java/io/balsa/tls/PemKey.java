@@ -85,6 +85,7 @@ final class PemKey {
         return switch (key.getAlgorithm()) {
             case "RSA" -> Signature.getInstance("SHA256withRSA");
             case "EC" -> Signature.getInstance("SHA256withECDSA");
+            case "DSA" -> throw new GeneralSecurityException("TLS 1.3 does not allow DSA");
             case "RSASSA-PSS" -> {
                 Signature signature = Signature.getInstance("RSASSA-PSS");
                 signature.setParameter(Objects.requireNonNullElse(((RSAKey) key).getParams(), USUAL_PSS));

@@ -92,8 +92,7 @@ final class PemTest {
                 "lower-expired.crt upper.crt ec.key cfssl/ca.pem deep.crt lower.crt deep.crt"
             })
     void oneFileMayHaveKeyAndChainInAnyOrder(String names) throws IOException {
-        paths.keySet().retainAll(List.of(TlsFiles.TRUST_STORE));
-        set(TlsFiles.KEY_STORE, names);
+        useStore(names);
 
         assertThat(presented())
                 .extracting(link -> CertificateEnd.subjectOf((X509Certificate) link))
@@ -106,12 +105,69 @@ final class PemTest {
 
     @Test
     void aPkcs12StoreAndAnAuthorityInPemGoTogether() throws IOException {
-        paths.keySet().retainAll(List.of(TlsFiles.TRUST_STORE));
-        set(TlsFiles.KEY_STORE, "ec.p12");
+        useStore("ec.p12");
         refuses(TlsFiles.PASSWORD_FILE, "must name a file with the password of the PKCS12 store in raft.tls.key-store");
         paths.put(TlsFiles.PASSWORD_FILE, CertificateAuthority.password(folder.resolve("password")));
 
         assertThat(presented()).hasSize(2);
+    }
+
+    /** The password file may be absent, be empty, or have the password of the other store. */
+    @ParameterizedTest
+    @CsvSource({
+        "no-password.p12,",
+        "no-password-legacy.p12,",
+        "no-password.p12, ''",
+        "no-password.p12, of-the-trust-store",
+        "blanks.p12, ' password of tests '"
+    })
+    void aStoreMayHaveAnEmptyPasswordOrOneWithBlanks(String store, String password) throws IOException {
+        useStore(store);
+        if (password != null) {
+            usePassword(password);
+        }
+
+        assertThat(presented()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "camellia.p12, password-of-tests, an algorithm that Java lacks",
+        "md5-mac.p12, password-of-tests, an algorithm that Java lacks",
+        "camellia-key.p12, password-of-tests, a cipher that Java lacks",
+        "plain-key.p12, password-of-tests, -keypbe NONE",
+        "ec.p12, grüße, only ASCII passwords"
+    })
+    void aStoreThatJavaCannotReadIsNamedWithTheCause(String store, String password, String cause) throws IOException {
+        useStore(store);
+        usePassword(password);
+
+        refuses(TlsFiles.KEY_STORE, cause);
+    }
+
+    @Test
+    void aStoreThatIsCutOffIsNotBlamedOnThePassword() throws IOException {
+        useStore("ec.p12");
+        Path store = paths.get(TlsFiles.KEY_STORE);
+        Files.write(store, Arrays.copyOf(Files.readAllBytes(store), 500));
+
+        refuses(TlsFiles.KEY_STORE, "cut off");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#", "  ## ", "; ", "// "})
+    void aBlockThatIsCommentedOutIsIgnored(String mark) throws IOException {
+        String root = Files.readString(PemSamples.path("root.crt"));
+        String hidden = Files.readString(PemSamples.path("upper.crt")).replaceAll("(?m)^", mark);
+        Path trust = Files.writeString(paths.get(TlsFiles.TRUST_STORE), hidden + "# Our root\n" + root);
+        assertThat(KeyFiles.read(files()).trust().getAcceptedIssuers())
+                .extracting(CertificateEnd::subjectOf)
+                .containsExactly("CN=root");
+
+        Files.writeString(trust, "\n" + mark + root);
+        refuses(TlsFiles.TRUST_STORE, "has in line 2 a block CERTIFICATE that is commented out");
+        String key = Files.readString(PemSamples.path("rsa.key"));
+        refusesKey(hidden + root + key.replaceAll("(?m)^", mark), "PRIVATE KEY that is commented out");
     }
 
     @ParameterizedTest
@@ -150,6 +206,7 @@ final class PemTest {
         "ec.crt, encrypted.key, root.crt, key-file, openssl pkey -in",
         "rsa.crt, encrypted-rsa.key, root.crt, key-file, openssl pkey -in",
         "k256.crt, k256.key, root.crt, key-file, P-256",
+        "dsa.crt, dsa.key, root.crt, key-file, does not allow DSA",
         "ec.csr, ec.key, root.crt, certificate-file, (CSR)",
         "ec.crt, ec.pub, root.crt, key-file, but a public key",
         "ec.p12, ec.key, root.crt, certificate-file, belongs in raft.tls.key-store",
@@ -260,6 +317,15 @@ final class PemTest {
         set(TlsFiles.CERTIFICATE_FILE, certificate);
         set(TlsFiles.KEY_FILE, key);
         set(TlsFiles.TRUST_STORE, trust);
+    }
+
+    private void useStore(String names) throws IOException {
+        paths.keySet().retainAll(List.of(TlsFiles.TRUST_STORE));
+        set(TlsFiles.KEY_STORE, names);
+    }
+
+    private void usePassword(String password) throws IOException {
+        paths.put(TlsFiles.PASSWORD_FILE, Files.writeString(folder.resolve("password"), password));
     }
 
     private void set(String setting, String names) throws IOException {
