@@ -41,7 +41,7 @@ metadata:
   name: balsa
   labels: {balsa/release: balsa}
 data:
-  # Keep the count equal to replicas, so that pods that lose their volumes together cannot found a second cluster.
+  # Keep the count equal to replicas, so that pods that lose their volumes together cannot bootstrap a second cluster.
   count.conf: |
     raft.discovery.count = 3
     raft.discovery.allow-join = on
@@ -194,12 +194,12 @@ spec:
             - |
               trap exit TERM
               conf=/etc/balsa domain=balsa.$POD_NAMESPACE.svc.cluster.local
-              # No cluster is founded without the first pod. So with an empty volume it waits while one may exist.
+              # Only the first pod can bootstrap a cluster. With an empty volume, it waits if a cluster may exist.
               while [ "$POD_NAME" = balsa-0 ] && ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
                 if [ -e $conf/restore ]; then
                   echo "$POD_NAME waits for the Job balsa-restore. If that has failed, see its log"
                 elif ! grep -q allow-join $conf/count.conf && getent hosts balsa-1.$domain balsa-2.$domain | grep .; then
-                  echo "$POD_NAME has no data, and founds no cluster beside these pods. Raise replicas in the values"
+                  echo "$POD_NAME has no data, and will not bootstrap a cluster beside these pods. Raise replicas in the values"
                 else
                   break
                 fi
@@ -280,7 +280,10 @@ spec:
               - downwardAPI:
                   items: [{path: node.conf, fieldRef: {fieldPath: "metadata.annotations['balsa/settings']"}}]
   volumeClaimTemplates:
-    - metadata:
+    # The API server adds apiVersion and kind, so without them Argo CD can see a difference for ever.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]

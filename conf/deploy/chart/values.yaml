@@ -13,7 +13,7 @@ clusterId: example
 replicas: 3
 
 # Whether the pods may read their namespace and StatefulSet, and read and delete its pods. They need that to follow
-# replicas, and to end a rollback. The Role is for an account of their own, and for pod.serviceAccountName.
+# replicas, and to finish a rollback. The Role is for an account of their own, and for pod.serviceAccountName.
 rbac: true
 
 # For the node, not for client.sh in its pod. The JVM needs memory beside its heap, and state on disk about 512 MiB more.
@@ -54,7 +54,7 @@ maxStopSeconds: 604800
 # Whether evictions, as by kubectl drain, take only one pod at a time.
 disruptionBudget: true
 
-# Whether two pods on one machine are only avoided (preferred) or forbidden (required). Zones are always preferred.
+# Whether two pods on one host are only avoided (preferred) or forbidden (required). Zones are always preferred.
 spread: preferred
 
 networkPolicy:

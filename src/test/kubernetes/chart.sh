@@ -61,6 +61,21 @@ has 'kind: CronJob' 'kind: Job' 'kind: PodMonitor' 'priorityClassName: high' 'ci
 [ "$(grep -c 'scheme: HTTPS' "$work/all")" = 3 ] || fail "a probe does not use TLS"
 ! grep -q anybody-on-the-network "$work/all" || fail "HTTP is open in spite of TLS"
 
+# Argo CD compares lists as a whole, so their items need the defaults that the API server would add.
+has '    - apiVersion: v1' '      kind: PersistentVolumeClaim'
+! grep 'targetLabel:' "$work/all" | grep -v 'action: replace' || fail "a relabeling lacks its action"
+
+# The HelmRelease of the manual must install what its other commands expect, with the host names of its certificates.
+page=src/site/markdown/kubernetes.md
+flux() { sed -n "/^kind: HelmRelease/,/^\`/s/^ *$1: \([^ ]*\).*/\1/p" $page; }
+sed -n '/^cat > values.yaml <<END/,/^END/{//!p;}' $page >"$work/values.yaml"
+release=$(flux releaseName) render --namespace "$(flux targetNamespace)" --values "$work/values.yaml" >"$work/all"
+has 'namespace = "shop"' 'serviceName: balsa' 'cluster-id = "shop"' 'secretName: "balsa-tls"'
+[ "$(flux releaseName) $(flux storageNamespace) $(flux reconcileStrategy)" = 'balsa shop Revision' ] ||
+    fail "the HelmRelease lacks a field"
+# With that strategy, each commit gives the chart a new version.
+! grep -r '\.Chart\.Version' $chart/templates || fail "each commit could replace the pods"
+
 render "${pem[@]}" >"$work/all"
 has urn:balsa:node:balsa-2 'secretName: balsa-backup-tls' 'name: balsa-6-tls' 'name: balsa-0-tls, key: ca.crt' 'tls.enabled = on'
 lacks urn:balsa:node:balsa-3 subPath RAFT_TLS_KEY_STORE

@@ -117,7 +117,7 @@ spec:
   automountServiceAccountToken: false
   restartPolicy: Never
   {{- if .data }}
-  # Only one machine can attach the volume.
+  # Only one host can attach the volume.
   affinity:
     podAffinity:
       preferredDuringSchedulingIgnoredDuringExecution:

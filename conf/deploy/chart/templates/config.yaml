@@ -14,7 +14,7 @@ metadata:
   name: {{ $name }}
   labels: { {{- include "balsa.label" . -}} }
 data:
-  # Keep the count equal to replicas, so that pods that lose their volumes together cannot found a second cluster.
+  # Keep the count equal to replicas, so that pods that lose their volumes together cannot bootstrap a second cluster.
   count.conf: |
     {{- include "balsa.count" . | nindent 4 }}
   {{- with .Values.restore }}

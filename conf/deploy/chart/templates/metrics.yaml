@@ -15,9 +15,10 @@ spec:
     - port: http
       scheme: {{ include "balsa.scheme" . }}
       # The alerts find the targets by these labels, also while no pod answers.
+      # The action is the default. The API server adds it, so without it Argo CD can see a difference for ever.
       relabelings:
-        - {targetLabel: job, replacement: balsa}
-        - {targetLabel: cluster, replacement: {{ quote .Values.clusterId }}}
+        - {action: replace, targetLabel: job, replacement: balsa}
+        - {action: replace, targetLabel: cluster, replacement: {{ quote .Values.clusterId }}}
       {{- if include "balsa.tls" . }}
       tlsConfig:
         serverName: {{ $name }}-http

@@ -67,12 +67,12 @@ spec:
             - |
               trap exit TERM
               conf=/etc/balsa domain={{ $name }}.$POD_NAMESPACE.svc.cluster.local
-              # No cluster is founded without the first pod. So with an empty volume it waits while one may exist.
+              # Only the first pod can bootstrap a cluster. With an empty volume, it waits if a cluster may exist.
               while [ "$POD_NAME" = {{ $name }}-0 ] && ! ls "/data/$POD_NAME" 2>/dev/null | grep -qv '\.draft$'; do
                 if [ -e $conf/restore ]; then
                   echo "$POD_NAME waits for the Job {{ $name }}-restore. If that has failed, see its log"
                 elif ! grep -q allow-join $conf/count.conf && getent hosts {{ $name }}-1.$domain {{ $name }}-2.$domain | grep .; then
-                  echo "$POD_NAME has no data, and founds no cluster beside these pods. Raise replicas in the values"
+                  echo "$POD_NAME has no data, and will not bootstrap a cluster beside these pods. Raise replicas in the values"
                 else
                   break
                 fi
@@ -180,7 +180,10 @@ spec:
         - {name: tokens, secret: {secretName: {{ quote . }}}}
         {{- end }}
   volumeClaimTemplates:
-    - metadata:
+    # The API server adds apiVersion and kind, so without them Argo CD can see a difference for ever.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         {{- include "balsa.claim" . | nindent 8 }}
