@@ -16,7 +16,8 @@ version=${version%%[!0-9]*}
 case $(locale charmap 2>&1) in
     *ASCII* | ANSI* | 646 | *[[:space:]]*)
         export LC_ALL=C.UTF-8
-        [ "$(locale charmap 2>&1)" = UTF-8 ] || LC_ALL=en_US.UTF-8 # some systems have only this one
+        # Some systems have only the other name. A small image has this one, but no program that could confirm it.
+        if command -v locale >/dev/null && [ "$(locale charmap 2>&1)" != UTF-8 ]; then LC_ALL=en_US.UTF-8; fi
         ;;
 esac
 
@@ -30,10 +31,21 @@ find_jars() {
     [ -e "$1" ] || fail "$lib has no jars of Balsa" "put your jars into the lib of a distribution, and run its scripts"
 }
 
+# Some builds of BusyBox have no cksum.
+checksum() {
+    if command -v cksum >/dev/null; then cksum "$@"; else md5sum "$@"; fi | tr ' ' -
+}
+
+# Prints the size and date of each jar, by which Java accepts an archive; the second stat is that of macOS. All builds of
+# Balsa's jars have the same date, so their bytes count too.
+describe_jars() {
+    stat -L -c '%n %s %Y' "$lib"/*.jar 2>/dev/null || stat -L -f '%N %z %m' "$lib"/*.jar
+    checksum "$lib"/balsa*.jar
+}
+
 # Sets beside and cache, the two folders in which bin/cds.sh may keep class archives for this Java and these jars.
-# Java itself compares only the dates and sizes of jars, and all builds of Balsa's jars have the same date.
 archive_folders() {
-    key=$({ echo "$release"; TIME_STYLE=+%s ls -lnL "$lib"/*.jar; cksum "$lib"/balsa*.jar; } | cksum | tr ' ' -)
+    key=$({ echo "$release"; describe_jars; } | LC_ALL=C sort | checksum)
     beside=$lib/cds-$key
     cache=${XDG_CACHE_HOME:-${HOME:-/nowhere}/.cache}/balsa/cds-$key
 }

@@ -1,6 +1,7 @@
 package io.balsa.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.balsa.it.fixture.Shell;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class StartScriptsIT {
             case $* in
                 -fullversion) echo "openjdk full version \\"${RELEASE:-17.0.1+1}\\"" >&2 ;;
                 *-XshowSettings:system*) printf '    CPU Period: 100000us\\n    CPU Quota: %s\\n' "${QUOTA:--1}" >&2 ;;
-                *) printf '%s\\n' "$@" ;;
+                *) printf '%s\\n' "$@" "LC_ALL=${LC_ALL:-}" ;;
             esac
             """;
 
@@ -122,6 +123,35 @@ final class StartScriptsIT {
         assertThat(arguments("node.sh", "BALSA_ARCHIVE=")).noneMatch(word -> word.endsWith(".jsa"));
         writeJar("new");
         assertThat(arguments("node.sh")).noneMatch(word -> word.endsWith(".jsa"));
+    }
+
+    /** BusyBox has no program {@code locale}, and its {@code ls} prints dates in the time zone of the caller. */
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void aSmallImageKeepsItsLocaleAndFindsItsArchive(String program) throws Exception {
+        assumeThat(Shell.run("sh", "-c", "command -v busybox").code()).isZero();
+        String script = """
+                home=$0 && mkdir "$home/path" && "$(command -v busybox)" --install -s "$home/path" && PATH=$home/path
+                . "$home/bin/java.sh" && archive_folders && mkdir "$beside" && touch "$beside/$1.jsa"
+                export LANG=C.UTF-8 TZ=EAST-9
+                exec sh "$home/bin/$1.sh"
+                """;
+
+        Shell.Result result =
+                Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString(), program);
+
+        assertThat(result.err()).isEmpty();
+        assertThat(result.text().lines()).contains("LC_ALL=C.UTF-8").anyMatch(word -> word.endsWith(program + ".jsa"));
+    }
+
+    @Test
+    void withoutTheProgramLocaleJavaGetsTheLocaleThatSmallImagesHave() throws Exception {
+        String script = "mkdir \"$0/path\" && ln -s /usr/bin/* \"$0/path\" && ln -sf /bin/* \"$0/path\""
+                + " && rm -f \"$0/path/locale\"";
+        assertThat(Shell.run("sh", "-c", script, home.toString()).err()).isEmpty();
+
+        assertThat(arguments("client.sh", "PATH=" + home + "/path", "LANG=C.UTF-8", "LC_ALL="))
+                .contains("LC_ALL=C.UTF-8");
     }
 
     @ParameterizedTest
