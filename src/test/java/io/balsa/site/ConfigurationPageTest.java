@@ -33,17 +33,18 @@ final class ConfigurationPageTest {
             *This page is generated from `reference.conf` and the code that reads it. The build fails when it is out of
             date.*
 
-            This page has every setting with its default, its range, and advice for tuning. Most clusters set only a
+            This page lists every setting with its default, its range, and tuning advice. Most clusters set only a
             few: a node needs `raft.cluster-id`, and either `raft.node-id` with `raft.peers`, or `raft.discovery`.
             [Deploy](deploy.md) shows how to set up a cluster.
 
             - **Files** are in HOCON. Durations are in `ms`, `s`, `m`, `h` or `d`, and sizes in `B`, `KiB`, `MiB`, `GiB`
               or `TiB`. Write numbers without commas. A node reads its settings when it starts.
-            - **Priority:** for `bin/node.sh` and `bin/client.sh`, an environment variable overrides a system property,
-              which overrides the file. A file can also use any variable, as in `raft.data-dir = ${?DATA}`.
-            - **Mistakes:** an unknown key under `raft`, or a value outside its range, is an error. A setting without
-              effect, such as one outside `raft { }`, gets a warning. If that setting was meant to turn on tokens or
-              TLS, a node refuses the file, unless it runs a state machine of your own.
+            - **Precedence:** for `bin/node.sh` and `bin/client.sh`, an environment variable overrides a system
+              property, which overrides the file. A file can also use any variable, as in
+              `raft.data-dir = ${?DATA}`.
+            - **Mistakes:** an unknown key under `raft`, or a value outside its range, is an error. A setting that has
+              no effect, such as one outside `raft { }`, causes a warning. If that setting was meant to turn on tokens
+              or TLS, a node refuses the file, unless it runs your own state machine.
             - **To check a file,** run `bin/node.sh CONF --check`. `--print-config` prints each key and where it is set.
 
             ## `raft`
@@ -55,8 +56,8 @@ final class ConfigurationPageTest {
 
             ## Dispatchers
 
-            The sections `raft.*-dispatcher` are the thread pools of a node, and rarely need a change. Each is a
-            dispatcher of Pekko, and may have any setting of one.
+            The sections `raft.*-dispatcher` are the thread pools of a node, and rarely need tuning. Each is a
+            Pekko dispatcher, and accepts any dispatcher setting.
             """;
 
     private static final String OF_PEKKO = """
