@@ -21,7 +21,9 @@ import picocli.CommandLine.Parameters;
 final class AliasVerbs {
     private AliasVerbs() {}
 
-    @Command(name = "addLog", description = "Appends the words as one text, and waits until a majority has it on disk.")
+    @Command(
+            name = "addLog",
+            description = "Appends the words as one text entry, and waits until a majority has it on disk.")
     @Covers(Scope.GROUP)
     static final class AddLog extends Verb {
         @Parameters(paramLabel = "WORD", arity = "0..*")

@@ -48,9 +48,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "await-stop",
         description = {
-            "Waits until a member can stop without taking the majority away. Stop its node at once afterwards.",
-            "Members that ask at the same time get their turns one after the other. The wait also ends when for 25 s"
-                    + " there is no leader, or all voters that run have asked."
+            "Waits until a member can stop without the cluster losing its majority. Stop its node"
+                    + " immediately afterwards.",
+            "Members that ask at the same time are served one at a time. The wait also ends if, for 25 s,"
+                    + " there is no leader or all running voters are waiting to stop."
         })
 @Covers(Scope.CLUSTER)
 final class AwaitStopVerb extends Verb {
@@ -61,13 +62,14 @@ final class AwaitStopVerb extends Verb {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    @Parameters(paramLabel = "ID", description = "The member that is to stop.")
+    @Parameters(paramLabel = "ID", description = "The member to stop.")
     private String id;
 
     @Option(
             names = "--in-stateful-set",
-            description = "The member is the pod in which this runs. Members for which its StatefulSet is to have no"
-                    + " pod are removed first, and outdated pods that are not ready and hold it up are deleted.")
+            description = "The member is the pod in which this command runs. First removes the members whose pods"
+                    + " the StatefulSet is scaling away. Also deletes outdated pods that are not ready and"
+                    + " block the stop.")
     private boolean inStatefulSet;
 
     private final Set<String> removed = new HashSet<>();

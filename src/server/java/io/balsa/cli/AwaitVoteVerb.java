@@ -28,9 +28,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "await-vote",
         description = {
-            "In a pod of a StatefulSet: waits until its node is a voter, and adds and promotes it if necessary.",
-            "It also removes the members for which there is to be no pod. While there is no leader, a pod of the newest"
-                    + " revision deletes outdated pods that are not ready."
+            "Waits until the node of this StatefulSet pod is a voter, and adds and promotes it if necessary.",
+            "It also removes the members whose pods the StatefulSet is scaling away. While there is no"
+                    + " leader, a pod of the newest revision deletes outdated pods that are not ready."
         })
 @Covers(Scope.CLUSTER)
 final class AwaitVoteVerb extends Verb {

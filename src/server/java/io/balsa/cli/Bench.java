@@ -23,7 +23,9 @@ import picocli.CommandLine.Option;
  * Closed-loop load: each client keeps a fixed number of puts in flight and sends the next one when one is answered.
  * Latency is measured from sending to the answer.
  */
-@Command(name = "bench", description = "Sends puts as fast as the cluster answers, and measures how long they take.")
+@Command(
+        name = "bench",
+        description = "Sends puts as fast as the cluster answers, and measures throughput and latency.")
 @Covers(Scope.GROUP)
 final class Bench extends Verb {
     @Option(
@@ -35,7 +37,7 @@ final class Bench extends Verb {
     @Option(
             names = "--in-flight",
             paramLabel = "K",
-            description = "Puts in flight per client, up to 65000 for all together; default: 1.")
+            description = "Puts in flight per client, up to 65000 in total; default: 1.")
     private int inFlight = 1;
 
     @Option(names = "--size", paramLabel = "B", description = "Size of each value, in bytes; default: 100.")

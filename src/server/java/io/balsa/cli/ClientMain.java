@@ -53,8 +53,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Without a verb: a prompt with history and completion. If standard input is not a terminal, it",
-            "         runs the verbs that it reads there, one on each line, until one fails.",
+            "Without a verb, it opens a prompt with history and completion. If standard input is not a",
+            "         terminal, it reads one verb per line and runs them until one fails.",
             "Aliases: currentLeader (leader show), goLeader (leader transfer to the first member named),",
             "         addLog and commit (log append), showLog and logs (log show), info (status),",
             "         showPrevLogIndex (replication), nodes (member list).",
@@ -62,7 +62,7 @@ import picocli.CommandLine.Spec;
             "            4 sent but not confirmed, 5 corruption, 6 bad configuration, 7 refused for safety,",
             "            8 a disk has failed or the output cannot be written, 9 diagnose or verify found something,",
             "            10 a lock was lost, 11 the state is full or has too many sessions, 70 a bug,",
-            "            127 a program cannot be started. lock passes on that of its program."
+            "            127 a program cannot be started. lock returns the exit code of its program."
         })
 @InternalApi
 public final class ClientMain implements Callable<Integer>, Console, BackupSource, AutoCloseable {
@@ -70,22 +70,22 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
             names = "--endpoints",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT,…",
-            description = "Nodes to ask, or http://HOST:PORT,… for their HTTP port or a load balancer;"
-                    + " default: RAFT_ENDPOINTS, else conf/cluster.conf.")
+            description = "The nodes to contact, or http://HOST:PORT,… for their HTTP ports or a load balancer;"
+                    + " default: RAFT_ENDPOINTS, or else conf/cluster.conf.")
     private String endpoints;
 
     @Option(
             names = "--config",
             scope = ScopeType.INHERIT,
             paramLabel = "CONF",
-            description = "A configuration file with the cluster and its members.")
+            description = "A configuration file that names the cluster and its members.")
     private Path config;
 
     @Option(
             names = "--cluster",
             scope = ScopeType.INHERIT,
             paramLabel = "ID",
-            description = "The cluster that must answer; default: as configured, else the first that answers.")
+            description = "The cluster that must answer; default: as configured, or else the first that answers.")
     private String clusterId;
 
     @Option(
@@ -99,14 +99,14 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
             names = "--shard",
             scope = ScopeType.INHERIT,
             paramLabel = "SET/KEY",
-            description = "In place of --group: the group of raft.shards that has this key.")
+            description = "Instead of --group: the shard of raft.shards that owns this key.")
     private String shardKey;
 
     @Option(
             names = "--set",
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
-            description = "A set of raft.shards, used like one store: each key, lock and record finds its shard.")
+            description = "A set of raft.shards, used as one store: each key, lock and record is routed to its shard.")
     private String set;
 
     @Option(
@@ -121,7 +121,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
             scope = ScopeType.INHERIT,
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "How long to try, as in 500ms or 5s; default: raft.client.timeout, 5s.")
+            description = "How long to keep retrying, such as 500ms or 5s; default: raft.client.timeout, 5s.")
     private Duration timeout;
 
     @Spec

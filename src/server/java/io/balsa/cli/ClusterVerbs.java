@@ -64,7 +64,7 @@ final class ClusterVerbs {
                 arity = "0..1",
                 fallbackValue = "1s",
                 converter = Durations.class,
-                description = "Repeats this every TIME, by default 1s, until interrupted.")
+                description = "Refreshes the status every TIME, by default 1s, until interrupted.")
         private Duration watch;
 
         @Override
@@ -102,7 +102,7 @@ final class ClusterVerbs {
 
     @Command(
             name = "diagnose",
-            description = "Finds problems and says what to do next: one line for each problem, the worst first.",
+            description = "Finds problems and suggests what to do: one line per problem, the most severe first.",
             footer = {"", "Exit code 0 if there is no problem, 9 if there is one, even when no member answers."})
     @Covers(Scope.CLUSTER)
     static final class Diagnose extends Verb {
@@ -112,15 +112,15 @@ final class ClusterVerbs {
         @Option(
                 names = "--lag",
                 paramLabel = "N",
-                description = "How many entries a node may be behind; default: ${DEFAULT-VALUE}.")
+                description = "How many entries a node may lag behind; default: ${DEFAULT-VALUE}.")
         private long lag = Thresholds.DEFAULT.lag();
 
         @Option(
                 names = "--slow-sync",
                 paramLabel = "TIME",
                 converter = Durations.class,
-                description =
-                        "Longest average time of a sync; a single one may take ten times as long. Default: 100ms.")
+                description = "Highest acceptable average sync latency; a single sync may take ten times as long."
+                        + " Default: 100ms.")
         private Duration sync = Thresholds.DEFAULT.sync();
 
         @Option(
@@ -135,7 +135,7 @@ final class ClusterVerbs {
                 paramLabel = "KIND,…",
                 split = ",",
                 hideParamSyntax = true,
-                description = "Leaves these findings out: ${COMPLETION-CANDIDATES}.")
+                description = "Omits these findings: ${COMPLETION-CANDIDATES}.")
         private List<Finding.Kind> except = List.of();
 
         /** When no HTTP address has a node of this cluster, each counts as a member that is silent or foreign. */
@@ -199,11 +199,11 @@ final class ClusterVerbs {
 
     @Command(
             name = "leader",
-            description = "Shows the leader, or transfers the leadership.",
+            description = "Shows the leader, or transfers leadership.",
             subcommands = {LeaderShow.class, LeaderTransfer.class})
     static final class Leader {}
 
-    @Command(name = "show", description = "Shows which member leads.")
+    @Command(name = "show", description = "Shows which member is the leader.")
     @Covers(Scope.GROUP)
     static final class LeaderShow extends Verb {
         @Override
@@ -216,7 +216,7 @@ final class ClusterVerbs {
         }
     }
 
-    @Command(name = "replication", description = "Shows how far the leader has sent its log to each follower.")
+    @Command(name = "replication", description = "Shows how far the leader has replicated its log to each follower.")
     @Covers(Scope.GROUP)
     static final class Replication extends Verb {
         @Override
@@ -227,9 +227,7 @@ final class ClusterVerbs {
         }
     }
 
-    @Command(
-            name = "transfer",
-            description = "Transfers the leadership to another member, and shows which member leads.")
+    @Command(name = "transfer", description = "Transfers leadership to another member, and shows the new leader.")
     @Covers(Scope.GROUP)
     static final class LeaderTransfer extends Verb {
         @Parameters(

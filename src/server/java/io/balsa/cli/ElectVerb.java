@@ -43,12 +43,12 @@ import picocli.CommandLine.Parameters;
             "       client.sh elect [--watch] NAME"
         },
         description = {
-            "Runs a program on one of several machines at a time, or shows on which one it runs.",
-            "Each machine calls this with the same NAME. The program runs where the client leads the election, and"
-                    + " finds its fence in BALSA_FENCE, as with lock. When the program exits, another client can lead."
-                    + " This one takes part again after 1s, or up to 1m if the program exits soon each time, until it"
-                    + " is interrupted. The program is started and stopped as with lock.",
-            "Without a program: shows the leader; exit code 1 when there is none."
+            "Runs a program on one of several hosts at a time, or shows which host runs it.",
+            "Run this on each host with the same NAME. The client that wins the election runs the program,"
+                    + " which gets its fence in BALSA_FENCE. The program is started and stopped as with lock. When it"
+                    + " exits, another client can be elected. Until it is interrupted, this client rejoins the"
+                    + " election after 1s, or after up to 1m if the program keeps exiting quickly.",
+            "Without a program, it shows the leader, and exits with 1 if there is none."
         },
         footer = {"", "Example: client.sh elect scheduler --value \"$(hostname)\" -- ./scheduler.sh"})
 @Covers(value = Scope.GROUP, sets = true)
@@ -62,7 +62,7 @@ final class ElectVerb extends Verb {
     @Option(
             names = "--value",
             paramLabel = "TEXT",
-            description = "What others see as the leader; default: the address of this machine.")
+            description = "The value that identifies this leader to others; default: the address of this host.")
     private String value;
 
     @Mixin

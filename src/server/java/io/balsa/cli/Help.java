@@ -13,7 +13,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Parameters;
 
 /** The verb {@code help}, which prints the same as {@code --help}. */
-@Command(name = "help", description = "Lists the verbs, or shows how one is used: help log show.")
+@Command(name = "help", description = "Lists the verbs, or shows the usage of one, as in: help log show.")
 @Covers(Scope.NODE)
 final class Help extends Verb {
     @Parameters(paramLabel = "VERB", arity = "0..*", description = "The verb to explain; default: lists all.")
@@ -33,7 +33,7 @@ final class Help extends Verb {
     }
 
     /** The verb {@code version}, which prints the same as {@code --version}. */
-    @Command(name = "version", description = "Shows which version this is.", hidden = true)
+    @Command(name = "version", description = "Shows the version.", hidden = true)
     @Covers(Scope.NODE)
     static final class Version extends Verb {
         @Override

@@ -33,14 +33,14 @@ final class KeyValueVerbs {
     /** The verbs of this file, in the order of the help. */
     static final List<Class<?>> ALL = List.of(Put.class, Get.class, Del.class, Cas.class, Incr.class, ScanVerb.class);
 
-    private static final String KEEP_TTL = "The new value ends when the old one would have.";
+    private static final String KEEP_TTL = "Keeps the expiry of the old value.";
 
     private KeyValueVerbs() {}
 
     @Command(
             name = "put",
             aliases = "set",
-            description = "Sets the value of a key, for ever unless an option says otherwise.")
+            description = "Sets the value of a key. By default, the value never expires.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Put extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
@@ -50,7 +50,7 @@ final class KeyValueVerbs {
                 index = "1",
                 arity = "0..1",
                 paramLabel = "VALUE",
-                description = "The value, unless --stdin has it.")
+                description = "The value, unless --stdin is given.")
         private String value;
 
         @Mixin
@@ -60,10 +60,10 @@ final class KeyValueVerbs {
                 names = "--ttl",
                 paramLabel = "TIME",
                 converter = Durations.Lifetimes.class,
-                description = "Removes the key after TIME, as in 10s or 30d, unless it is set again before.")
+                description = "Removes the key after TIME, such as 10s or 30d, unless it is set again first.")
         private Optional<Duration> timeToLive = Optional.empty();
 
-        @Option(names = "--keep-ttl", description = KEEP_TTL + " Exit code 1 when there is none.")
+        @Option(names = "--keep-ttl", description = KEEP_TTL + " Exits with 1 if the key does not exist.")
         private boolean keepsExpiry;
 
         @Mixin
@@ -90,7 +90,7 @@ final class KeyValueVerbs {
         }
     }
 
-    @Command(name = "get", description = "Prints the value of a key; exit code 1 when there is none.")
+    @Command(name = "get", description = "Prints the value of a key; exits with 1 if the key does not exist.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Get extends Verb {
         @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
@@ -118,7 +118,8 @@ final class KeyValueVerbs {
     @Command(
             name = "del",
             aliases = {"delete", "rm"},
-            description = "Removes a key; exit code 1 when it is not there. With --prefix: all that begin with KEY.")
+            description = "Removes a key; exits with 1 if it does not exist. With --prefix, removes all keys that"
+                    + " begin with KEY.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Del extends Verb {
         @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
@@ -127,13 +128,15 @@ final class KeyValueVerbs {
         @Mixin
         private SessionVerbs.SessionOptions sessionOptions;
 
-        @Option(names = "--prefix", description = "Removes all keys that begin with KEY, in steps, and says how many.")
+        @Option(
+                names = "--prefix",
+                description = "Removes all keys that begin with KEY, in batches, and prints their number.")
         private boolean isPrefix;
 
         @Option(names = "--dry-run", description = "With --prefix: only counts the keys.")
         private boolean dryRun;
 
-        @Option(names = "--all", description = "With --prefix: allows the empty KEY, with which all keys begin.")
+        @Option(names = "--all", description = "With --prefix: allows an empty KEY, which matches all keys.")
         private boolean mayBeAll;
 
         @Override
@@ -177,7 +180,7 @@ final class KeyValueVerbs {
         }
     }
 
-    @Command(name = "cas", description = "Sets a key to NEW if its value is OLD; otherwise exit code 1.")
+    @Command(name = "cas", description = "Sets a key to NEW if its value is OLD; otherwise exits with 1.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Cas extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
@@ -189,7 +192,7 @@ final class KeyValueVerbs {
         @Parameters(index = "2", paramLabel = "NEW", description = "The value to set.")
         private String value;
 
-        @Option(names = "--keep-ttl", description = KEEP_TTL + " Without this, it stays for ever.")
+        @Option(names = "--keep-ttl", description = KEEP_TTL + " Otherwise the new value never expires.")
         private boolean keepsExpiry;
 
         @Mixin
@@ -208,13 +211,17 @@ final class KeyValueVerbs {
 
     @Command(
             name = "incr",
-            description = "Adds N to the number under a key, or to 0 if there is no such key, and prints the sum.")
+            description = "Adds N to the number stored under a key, and prints the sum. A missing key counts as 0.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Incr extends Verb {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes in UTF-8.")
         private String key;
 
-        @Parameters(index = "1", arity = "0..1", paramLabel = "N", description = "May be negative; default: 1.")
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "N",
+                description = "The amount to add, which may be negative; default: 1.")
         private long by = 1;
 
         @Mixin
@@ -235,22 +242,22 @@ final class KeyValueVerbs {
         @Option(
                 names = "--consistency",
                 paramLabel = "HOW",
-                description = "linearizable (default); lease: the same without a round trip to the followers, if clocks"
-                        + " run evenly; stale: the state of any node, possibly outdated.")
+                description = "linearizable (default); lease: the same without a round trip to the followers, if"
+                        + " clock drift is bounded; stale: the state of any node, possibly outdated.")
         private Consistency consistency = Consistency.LINEARIZABLE;
 
         @Option(
                 names = "--max-age",
                 paramLabel = "TIME",
                 converter = Durations.class,
-                description = "With stale: how old the answer may be, as in 500ms.")
+                description = "With stale: the maximum age of the answer, such as 500ms.")
         private Duration maxAge;
 
         @Option(
                 names = "--read-from",
                 paramLabel = "WHO",
-                description = "Who answers: leader, or any node, which asks the leader how far to read; default:"
-                        + " raft.client.read-from.")
+                description = "Which node answers: leader, or any node, which first asks the leader for the read"
+                        + " index; default: raft.client.read-from.")
         private ReadFrom readFrom;
 
         /** Which members answer linearizable reads. */

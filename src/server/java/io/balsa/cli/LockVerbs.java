@@ -48,17 +48,17 @@ final class LockVerbs {
             },
             description = {
                 "Runs a program while this client holds a lock, and exits with the exit code of the program.",
-                "The program finds the fence of the lock in BALSA_FENCE. This number is larger than those of all"
-                        + " earlier holders: a database that rejects smaller ones is safe from a holder that was"
-                        + " paused.",
+                "The program gets the fence (fencing token) of the lock in BALSA_FENCE. This number is"
+                        + " larger than those of all earlier holders, so a database that rejects smaller ones is safe"
+                        + " from a holder that was paused.",
                 "When the program exits, the lock is lost, or this client exits, all processes of the program are"
                         + " stopped, including those in the background."
             },
             footer = {
                 "",
-                "Exit codes of its own, if the program has not run: 1 another client holds the lock, 3 the",
-                "cluster was unavailable, 127 the program cannot be started. 10: the lock was lost, and the",
-                "program was stopped. 137: a signal has ended this client, which had to kill the program.",
+                "Own exit codes, if the program has not run: 1 another client holds the lock, 3 the cluster",
+                "was unavailable, 127 the program cannot be started. If it has run: 10 the lock was lost and",
+                "the program was stopped, 137 this client received a signal and had to kill the program.",
                 "Example: client.sh lock backup --wait 0 -- ./backup.sh --full"
             })
     @Covers(value = Scope.GROUP, sets = true)
@@ -79,8 +79,8 @@ final class LockVerbs {
                 names = "--wait",
                 paramLabel = "TIME",
                 converter = Durations.Waits.class,
-                description = "How long to wait for the lock, 0 to run the program only if it is free; default: without"
-                        + " limit.")
+                description = "How long to wait for the lock; 0 runs the program only if the lock is free."
+                        + " Default: no limit.")
         private Duration wait = UNLIMITED;
 
         @Mixin
@@ -92,14 +92,14 @@ final class LockVerbs {
         @Option(
                 names = "--permits",
                 paramLabel = "N",
-                description = "Takes N permits of a semaphore that has --of permits; default: 1.")
+                description = "Acquires N permits of a semaphore that has --of permits; default: 1.")
         private int permits = 1;
 
         @Option(
                 names = "--of",
                 paramLabel = "M",
-                description = "Lets up to M holders with one permit run at a time; all must give the same M. Default:"
-                        + " 1, a lock.")
+                description =
+                        "The total number of permits, which must be the same for all clients. Default: 1, a lock.")
         private int limit = 1;
 
         private int exitCode;
@@ -194,10 +194,10 @@ final class LockVerbs {
 
     @Command(
             name = "locks",
-            description = "Lists the locks, semaphores and elections in use: who holds them, and who waits for them.")
+            description = "Lists the locks, semaphores and elections in use, with their holders and waiters.")
     @Covers(value = Scope.SET, sets = true)
     static final class Locks extends Verb {
-        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Only names that begin with PREFIX.")
+        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Lists only names that begin with PREFIX.")
         private String prefix = "";
 
         @Mixin
@@ -227,10 +227,10 @@ final class LockVerbs {
     @Command(
             name = "break-lock",
             description = {
-                "Takes a lock, a semaphore or an election from its holders by ending their sessions, so that they also"
-                        + " lose everything else that they hold.",
-                "The next holder gets a larger fence at once. A former holder learns of the loss at its next renewal,"
-                        + " and may work until then."
+                "Revokes a lock, semaphore or election by closing the sessions of its holders, which"
+                        + " therefore also lose everything else that they hold.",
+                "The next holder gets a larger fence immediately. A former holder learns of the loss at its"
+                        + " next renewal, and may keep working until then."
             })
     @Covers(value = Scope.GROUP, sets = true)
     static final class Break extends Verb {
@@ -240,7 +240,8 @@ final class LockVerbs {
         @Option(
                 names = "--fence",
                 paramLabel = "N",
-                description = "Only from the holder with this fence, so that a repetition spares the next holder.")
+                description = "Revokes only from the holder with this fence, so that a retry does not affect the"
+                        + " next holder.")
         private Long fence;
 
         @Override
@@ -267,7 +268,7 @@ final class LockVerbs {
                 names = "--ttl",
                 paramLabel = "TIME",
                 converter = Durations.class,
-                description = "How long others wait when this client is killed or cut off; default: 10s.")
+                description = "How long other clients wait if this one is killed or disconnected; default: 10s.")
         private Duration time = Coordination.TIME_TO_LIVE;
 
         Duration get() {
@@ -285,8 +286,8 @@ final class LockVerbs {
                 names = "--stop-timeout",
                 paramLabel = "TIME",
                 converter = Durations.Waits.class,
-                description = "Kills the program if it has not ended this long after SIGTERM; default: 1m after a"
-                        + " signal to this client, 5s for processes that the program leaves behind.")
+                description = "Kills the program if it has not exited this long after SIGTERM; default: 1m after"
+                        + " a signal to this client, 5s for processes that the program leaves behind.")
         private Duration time;
 
         Optional<Duration> get() {

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
 /** The verbs for the replicated log. */
 @Command(
         name = "log",
-        description = "The replicated log. dump, verify and repair work on the disk of a stopped node.",
+        description = "Works with the replicated log. dump, verify and repair use the data folder of a stopped node.",
         subcommands = {
             LogVerbs.Append.class,
             LogVerbs.Show.class,
@@ -50,10 +50,10 @@ import picocli.CommandLine.Parameters;
         })
 final class LogVerbs {
 
-    @Command(name = "append", description = "Appends a text, and waits until a majority has it on disk.")
+    @Command(name = "append", description = "Appends a text entry, and waits until a majority has it on disk.")
     @Covers(Scope.GROUP)
     static final class Append extends Verb {
-        @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text, unless --stdin has it.")
+        @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text, unless --stdin is given.")
         private String text;
 
         @Mixin
@@ -82,10 +82,10 @@ final class LogVerbs {
         @Option(names = "--to", paramLabel = "J", description = "The last index to show; default: the newest.")
         private Optional<Long> to = Optional.empty();
 
-        @Option(names = "--first", paramLabel = "N", description = "Shows only the first N of the chosen entries.")
+        @Option(names = "--first", paramLabel = "N", description = "Shows only the first N of the selected entries.")
         private Optional<Long> first = Optional.empty();
 
-        @Option(names = "--last", paramLabel = "N", description = "Shows only the last N of the chosen entries.")
+        @Option(names = "--last", paramLabel = "N", description = "Shows only the last N of the selected entries.")
         private Optional<Long> last = Optional.empty();
 
         @Option(names = "--node", paramLabel = "ID", description = "Shows the log of this member.")
@@ -128,7 +128,7 @@ final class LogVerbs {
         @Parameters(
                 paramLabel = "PREFIX",
                 arity = "0..1",
-                description = "Only commands that change keys with this prefix; default: all entries.")
+                description = "Prints only commands that change keys with this prefix; default: all entries.")
         private String prefix = "";
 
         @Option(names = "--from", paramLabel = "I", description = "The first index to print; default: the next one.")

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 
 /** The verbs that send the commands and queries of a typed machine as JSON. */
 final class MachineVerbs {
-    static final String MACHINE = "A machine of raft.machines; default: the main one.";
+    static final String MACHINE = "A state machine of raft.machines; default: the main one.";
 
     private MachineVerbs() {}
 
@@ -62,7 +62,11 @@ final class MachineVerbs {
         @Parameters(index = "0", paramLabel = "NAME", description = "The name of the record, such as Add.")
         private String name;
 
-        @Parameters(index = "1", arity = "0..1", paramLabel = "JSON", description = "Its fields; default: {}.")
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "JSON",
+                description = "The fields of the record; default: {}.")
         private String json;
 
         @Mixin
@@ -86,9 +90,10 @@ final class MachineVerbs {
     @Command(
             name = "send",
             description = {
-                "Sends a command to your typed machine, and prints its reply as JSON.",
-                "If the machine stashes the command, this waits for the answer; an interrupt takes the command from the"
-                        + " stash. Without --session, the command's session ends with this verb."
+                "Sends a command to your typed state machine, and prints its reply as JSON.",
+                "If the state machine stashes the command, the client waits for the reply; an interrupt"
+                        + " removes the command from the stash. Without --session, the command's session ends when"
+                        + " this verb finishes."
             })
     @Covers(value = Scope.GROUP, sets = true)
     static final class Send extends Verb {
@@ -123,7 +128,7 @@ final class MachineVerbs {
         }
     }
 
-    @Command(name = "query", description = "Sends a query to your typed machine, and prints its reply as JSON.")
+    @Command(name = "query", description = "Sends a query to your typed state machine, and prints its reply as JSON.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Query extends Verb {
         @Mixin
@@ -133,10 +138,10 @@ final class MachineVerbs {
                 names = "--wait",
                 paramLabel = "TIME",
                 converter = Durations.class,
-                description = "Answers as soon as the query's readyWhen holds, or after TIME; at most 5m.")
+                description = "Answers as soon as the query's readyWhen condition holds, or after TIME; at most 5m.")
         private Optional<Duration> wait = Optional.empty();
 
-        @Option(names = "--all", description = "With --set: asks all shards, and prints a line for each.")
+        @Option(names = "--all", description = "With --set: queries all shards, and prints one line for each.")
         private boolean all;
 
         @Mixin

@@ -55,9 +55,8 @@ final class MemberVerbs {
     abstract static class ChangeVerb extends Verb {
         @Option(
                 names = "--force-without-quorum",
-                description =
-                        "Makes the change even if no majority of the new voters answers. The cluster may then stop"
-                                + " working until one does.")
+                description = "Makes the change even if no majority of the new voters responds. The cluster may"
+                        + " then be unavailable until a majority does.")
         private boolean withoutQuorum;
 
         /** Asks the leader for this change. Returns the view of the cluster after the change is committed. */
@@ -78,7 +77,8 @@ final class MemberVerbs {
 
     @Command(
             name = "add",
-            description = "Adds a member without a vote, and prints the complete configuration file for its node.")
+            description =
+                    "Adds a non-voting member (learner), and prints the complete configuration file for its node.")
     @Covers(Scope.CLUSTER)
     static final class Add extends ChangeVerb {
         @Parameters(index = "0", paramLabel = "ID", description = "The name of the new node.")
@@ -111,7 +111,7 @@ final class MemberVerbs {
         }
     }
 
-    @Command(name = "promote", description = "Gives members a vote, as soon as they have nearly the whole log.")
+    @Command(name = "promote", description = "Promotes members to voters as soon as they have caught up with the log.")
     @Covers(Scope.CLUSTER)
     static final class Promote extends SeveralVerb {
         @Override
@@ -120,7 +120,7 @@ final class MemberVerbs {
         }
     }
 
-    @Command(name = "demote", description = "Takes the vote from members. They stay in the cluster.")
+    @Command(name = "demote", description = "Demotes voters to learners. They stay in the cluster.")
     @Covers(Scope.CLUSTER)
     static final class Demote extends SeveralVerb {
         @Override
@@ -141,8 +141,8 @@ final class MemberVerbs {
     @Command(
             name = "replace",
             description = {
-                "Replaces a member: removes OLD when the new node NEW has the whole log.",
-                "With OLD alone: lets the node OLD return with an empty data folder."
+                "Replaces a member: removes OLD once the new node NEW has the whole log.",
+                "With only OLD, it lets that node rejoin with an empty data folder."
             })
     @Covers(Scope.CLUSTER)
     static final class Replace extends ChangeVerb {

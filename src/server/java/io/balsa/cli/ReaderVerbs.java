@@ -25,7 +25,7 @@ import picocli.CommandLine.ScopeType;
 /** The verbs for the events of a typed machine, and for their readers. */
 @Command(
         name = "readers",
-        description = "Lists the readers of your machine's events, and how far each is behind.",
+        description = "Lists the readers of your state machine's events, and the lag of each.",
         subcommands = {
             ReaderVerbs.Add.class,
             ReaderVerbs.Read.class,
@@ -91,7 +91,7 @@ final class ReaderVerbs extends Verb {
         }
     }
 
-    @Command(name = "read", description = "Prints the next events of a reader, up to 1000, and confirms none.")
+    @Command(name = "read", description = "Prints up to 1000 of a reader's next events, without confirming them.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Read extends OfReader {
         @Option(
@@ -116,7 +116,7 @@ final class ReaderVerbs extends Verb {
         }
     }
 
-    @Command(name = "confirm", description = "Says that a reader has handled all events up to POSITION.")
+    @Command(name = "confirm", description = "Confirms that a reader has handled all events up to POSITION.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Confirm extends OfReader {
         @Parameters(
@@ -133,7 +133,8 @@ final class ReaderVerbs extends Verb {
 
     @Command(
             name = "remove",
-            description = "Removes a reader, and the events that only it needs. After the last one, no event is kept.")
+            description = "Removes a reader, and the events that only it needs. Once the last reader is removed,"
+                    + " no events are kept.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Remove extends OfReader {
         @Override

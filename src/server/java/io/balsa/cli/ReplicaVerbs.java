@@ -28,12 +28,12 @@ final class ReplicaVerbs {
 
     @Command(
             name = "verify",
-            description = "Compares the states of all members at one index, in every group or in that of --group.",
+            description = "Compares the states of all members at the same index, in every group or only in --group.",
             footer = {
                 "",
-                "Exit code 0 if all that were compared agree, 9 if they differ or a member is suspended.",
-                "It is also 9 if a state machine has given no digest.",
-                "The answer names the members that were not compared."
+                "Exit code 0 if all compared members agree, 9 if they differ or a member is suspended.",
+                "It is also 9 if a state machine has not provided a digest.",
+                "The output names the members that were not compared."
             })
     @Covers(Scope.CLUSTER)
     static final class Verify extends Verb {
@@ -41,7 +41,7 @@ final class ReplicaVerbs {
                 names = "--wait",
                 paramLabel = "TIME",
                 converter = Durations.class,
-                description = "How long the members may take to digest their states; default: 1m.")
+                description = "How long the members may take to compute their digests; default: 1m.")
         private Duration wait = Duration.ofMinutes(1);
 
         @Override
@@ -99,17 +99,17 @@ final class ReplicaVerbs {
 
     @Command(
             name = "refill",
-            description = "Replaces the state of a follower by the leader's, and ends its suspension.")
+            description = "Replaces the state of a follower with the leader's, and lifts its suspension.")
     @Covers(Scope.GROUP)
     static final class Refill extends Verb {
-        @Parameters(paramLabel = "ID", description = "The member. If it leads, transfer the leadership first.")
+        @Parameters(paramLabel = "ID", description = "The member. If it is the leader, transfer leadership first.")
         private String id;
 
         @Option(
                 names = "--wait",
                 paramLabel = "TIME",
                 converter = Durations.class,
-                description = "How long to wait for the end; the member goes on afterwards. Default: 10m.")
+                description = "How long to wait for completion; the refill continues after a timeout. Default: 10m.")
         private Duration wait = Duration.ofMinutes(10);
 
         @Override
@@ -124,10 +124,10 @@ final class ReplicaVerbs {
     @Command(
             name = "skip",
             description = "Makes all members skip the command that their state machine fails on.",
-            footer = {"", "This cannot be undone. Look at the command first: client.sh log show --entry INDEX"})
+            footer = {"", "This cannot be undone. Inspect the command first: client.sh log show --entry INDEX"})
     @Covers(Scope.GROUP)
     static final class Skip extends Verb {
-        @Parameters(paramLabel = "INDEX", description = "The index that the alarm poison-command names.")
+        @Parameters(paramLabel = "INDEX", description = "The index reported by the poison-command alarm.")
         private long index;
 
         @Option(

@@ -32,10 +32,10 @@ final class ScanVerb extends Verb {
     /** A longer list is printed in parts, so that it need not fit into the heap. Each pair counts 100 bytes more. */
     private static final int PART_BYTES = 1 << 20;
 
-    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
+    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "The key prefix; default: all keys.")
     private String prefix = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "The most keys to list; default: all.")
+    @Option(names = "--limit", paramLabel = "N", description = "The maximum number of keys to list; default: all.")
     private int limit = Integer.MAX_VALUE;
 
     @Mixin

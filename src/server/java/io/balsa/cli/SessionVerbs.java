@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The verbs for sessions. A command in a session is applied once, however often it is sent. */
 @Command(
         name = "session",
-        description = "Sessions for exactly-once commands.",
+        description = "Manages sessions for exactly-once commands.",
         subcommands = {SessionVerbs.Open.class, SessionVerbs.ShowList.class, SessionVerbs.Close.class})
 final class SessionVerbs {
 
@@ -93,7 +93,9 @@ final class SessionVerbs {
                 Advice.run("session list shows the open sessions; closing one again is safe"));
     }
 
-    @Command(name = "close", description = "Ends sessions, releases what they hold, and discards their stored replies.")
+    @Command(
+            name = "close",
+            description = "Closes sessions, releases what they hold, and discards their stored replies.")
     @Covers(value = Scope.GROUP, sets = true)
     static final class Close extends Verb {
         @Parameters(
@@ -103,7 +105,11 @@ final class SessionVerbs {
                 description = "An id from session open or session list.")
         private String first;
 
-        @Parameters(index = "1..*", paramLabel = "MORE", converter = SessionTexts.class, description = "Further ids.")
+        @Parameters(
+                index = "1..*",
+                paramLabel = "MORE",
+                converter = SessionTexts.class,
+                description = "Additional session ids.")
         private List<String> more = new ArrayList<>();
 
         @Override
@@ -161,14 +167,14 @@ final class SessionVerbs {
                     required = true,
                     paramLabel = "ID",
                     converter = SessionTexts.class,
-                    description = "A session that session open has opened.")
+                    description = "A session id from session open.")
             private String session;
 
             @Option(
                     names = "--seq",
                     required = true,
                     paramLabel = "N",
-                    description = "1 and up: a command with the same session and N is applied once.")
+                    description = "The sequence number, from 1. Commands with the same session and N are applied once.")
             private long sequence;
         }
 

@@ -47,7 +47,7 @@ final class ShardVerbs {
 
         @Option(
                 names = "--no-wait",
-                description = "Ends when the cluster has the plan. The moves go on, as they do after Ctrl-C.")
+                description = "Exits once the plan is committed. The moves continue, as they do after Ctrl-C.")
         private boolean noWait;
 
         final void move(ClientMain client, List<String> drain, List<String> include) {
@@ -62,7 +62,8 @@ final class ShardVerbs {
 
     @Command(
             name = "balance",
-            description = "Adds missing replicas, and evens out the shards of all members. Run it after adding nodes.")
+            description =
+                    "Adds missing replicas, and spreads the shards evenly over all members. Run it after adding nodes.")
     @Covers(Scope.CLUSTER)
     static final class Balance extends MoveVerb {
         @Option(names = "--include", paramLabel = "ID", description = "A drained member that may get shards again.")
@@ -76,7 +77,7 @@ final class ShardVerbs {
 
     @Command(
             name = "drain",
-            description = "Moves all shards away from members, which may be down. Run it before member remove.")
+            description = "Moves all shards off the given members, even if they are down. Run it before member remove.")
     @Covers(Scope.CLUSTER)
     static final class Drain extends MoveVerb {
         @Parameters(arity = "1..*", paramLabel = "ID", description = "The names of the members.")
@@ -99,7 +100,7 @@ final class ShardVerbs {
         @Option(names = "--dry-run", description = "Only shows what would be deleted.")
         private boolean dryRun;
 
-        @Option(names = "--i-accept-data-loss", description = "Needed unless the set is an empty key-value store.")
+        @Option(names = "--i-accept-data-loss", description = "Required unless the set is an empty key-value store.")
         private boolean withData;
 
         @Override

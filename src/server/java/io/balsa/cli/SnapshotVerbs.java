@@ -24,11 +24,11 @@ import picocli.CommandLine.Parameters;
 /** The verbs for the snapshots of running members. */
 @Command(
         name = "snapshot",
-        description = "Snapshots: the state that replaces the oldest part of a log.",
+        description = "Manages snapshots, which replace the oldest part of the log.",
         subcommands = {SnapshotVerbs.Trigger.class, SnapshotVerbs.ShowList.class, SnapshotVerbs.Inspect.class})
 final class SnapshotVerbs {
 
-    @Command(name = "trigger", description = "Makes every member that answers take a snapshot now.")
+    @Command(name = "trigger", description = "Makes every reachable member take a snapshot now.")
     @Covers(Scope.SET)
     static final class Trigger extends Verb {
         @Option(names = "--node", paramLabel = "ID", description = "Only this member.")
@@ -53,7 +53,7 @@ final class SnapshotVerbs {
         }
     }
 
-    @Command(name = "list", description = "Lists the snapshots of every member that answers, the newest first.")
+    @Command(name = "list", description = "Lists the snapshots of every reachable member, newest first.")
     @Covers(Scope.SET)
     static final class ShowList extends Verb {
         private static final List<String> HEADINGS =
@@ -85,13 +85,13 @@ final class SnapshotVerbs {
         }
     }
 
-    @Command(name = "inspect", description = "Shows the details of one snapshot, by default of the leader.")
+    @Command(name = "inspect", description = "Shows the details of one snapshot, by default on the leader.")
     @Covers(Scope.GROUP)
     static final class Inspect extends Verb {
         @Parameters(
                 paramLabel = "INDEX",
                 arity = "0..1",
-                description = "The last index that it includes; default: the newest snapshot.")
+                description = "The last index that the snapshot includes; default: the newest snapshot.")
         private Optional<Long> index = Optional.empty();
 
         @Option(names = "--node", paramLabel = "ID", description = "The member that has the snapshot.")

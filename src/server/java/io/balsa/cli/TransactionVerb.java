@@ -21,10 +21,10 @@ import picocli.CommandLine.Option;
 /** The verb {@code txn}: compares several keys and changes several, as one step. */
 @Command(
         name = "txn",
-        description = "Changes several keys as one step if all conditions hold; otherwise exit code 1.",
+        description = "Changes several keys atomically if all conditions hold; otherwise exits with 1.",
         footer = {
             "",
-            "The first = ends a key. Example:",
+            "The first = separates the key from the value. Example:",
             "client.sh txn --if stock/apples=1 --if-absent sold --put sold=1 --delete stock/apples"
         })
 @Covers(value = Scope.GROUP, sets = true)
@@ -35,13 +35,13 @@ final class TransactionVerb extends Verb {
     @Option(names = "--if-absent", paramLabel = "KEY", description = "The key must have no value.")
     private List<String> absent = List.of();
 
-    @Option(names = "--put", paramLabel = "KEY=VALUE", description = "Sets the value of a key, for ever.")
+    @Option(names = "--put", paramLabel = "KEY=VALUE", description = "Sets the value of a key, without expiry.")
     private List<String> put = List.of();
 
     @Option(
             names = "--put-keep-ttl",
             paramLabel = "KEY=VALUE",
-            description = "The key must have a value; the new one ends when that would have.")
+            description = "Replaces the value of a key, which must exist, and keeps its expiry.")
     private List<String> putKeepingExpiry = List.of();
 
     @Option(names = "--delete", paramLabel = "KEY", description = "Removes a key if it has a value.")

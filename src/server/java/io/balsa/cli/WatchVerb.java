@@ -25,9 +25,9 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         description = {
             "Prints the changes of a key as they happen, until interrupted.",
-            "Each line has the index of the change, put or del, the key, and the new value. The first line is the"
-                    + " present value. The nodes remember the newest changes only: after a long interruption or a"
-                    + " restore, a line with gap says that changes are missing, and the present values follow."
+            "Each line shows the index of the change, put or del, the key, and the new value. The first"
+                    + " line is the current value. The nodes keep only recent changes: after a long interruption or a"
+                    + " restore, a gap line reports that changes are missing, and the current values follow."
         })
 @Covers(value = Scope.SET, sets = true)
 final class WatchVerb extends Verb {
@@ -46,20 +46,20 @@ final class WatchVerb extends Verb {
     @Option(
             names = "--from",
             paramLabel = "INDEX",
-            description = "Begins with the changes from this index on, instead of the present value.")
+            description = "Starts with the changes from this index, instead of the current value.")
     private Optional<Long> from = Optional.empty();
 
     @Option(
             names = "--generation",
             paramLabel = "NUMBER",
-            description = "The generation that INDEX is from: 0, or the last one that watch has printed. If the cluster"
-                    + " was restored since, the first line is a gap.")
+            description = "The generation that INDEX belongs to: 0, or the last one that watch printed. If the"
+                    + " cluster has been restored since, the first line is a gap.")
     private Optional<Long> saved = Optional.empty();
 
     @Option(
             names = "--after",
             paramLabel = "POSITION",
-            description = "With --set, in place of --from: goes on after a line \"position\" of an earlier watch.")
+            description = "With --set, instead of --from: resumes after a \"position\" line of an earlier watch.")
     private Optional<String> position = Optional.empty();
 
     private long generation = KvQuery.ChangesInGeneration.ANY;

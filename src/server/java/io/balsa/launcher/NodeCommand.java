@@ -28,14 +28,14 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = NodeCommand.Version.class,
         sortOptions = false,
-        description = "Runs one node of a cluster in the foreground. SIGTERM stops it in order.",
+        description = "Runs one node of a cluster in the foreground. SIGTERM stops it gracefully.",
         footer = {
             "",
-            "Exit codes: 0 stopped when asked, 2 usage, 5 data damaged, 6 configuration",
-            "bad or address in use, 7 data folder of another node, state machine or a newer",
-            "version, or no engine or too little heap for its state, 8 disk failed, 70",
-            "internal, 75 this machine does not have the node's address yet: start it again",
-            "later; and 3 from the JVM itself when it is out of memory.",
+            "Exit codes: 0 stopped on request, 2 usage, 3 the JVM is out of memory, 5 data",
+            "damaged, 6 bad configuration or address in use, 7 the data folder belongs to",
+            "another node, state machine or newer version, or its state needs a missing",
+            "storage engine or more heap, 8 disk failed, 70 internal error, 75 this host",
+            "does not have the node's address yet (start the node again later).",
         })
 final class NodeCommand implements Callable<Integer> {
     private static final int LAST_PORT = 65_535;
@@ -47,7 +47,7 @@ final class NodeCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "CONF",
             description =
-                    "The node's configuration file. If it does not exist, the file of this name in conf/ is used.")
+                    "The node's configuration file. If it does not exist, the file with this name in conf/ is used.")
     private Path conf;
 
     @Option(
@@ -58,7 +58,8 @@ final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "With --dev: another port than 7051. Each port has its own data; HTTP is at PORT + 1000.")
+            description =
+                    "With --dev: the port to use instead of 7051. Each port has its own data; HTTP is at PORT + 1000.")
     private Integer port;
 
     @Option(names = "--temporary", description = "With --dev: deletes the data when the node stops.")
@@ -72,12 +73,12 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description = "Only check the configuration, the state machines and the data, and print what is wrong.")
+            description = "Only checks the configuration, the state machines and the data, and prints any problems.")
     private boolean check;
 
     @Option(
             names = "--print-config",
-            description = "Only print the effective configuration: each key, and where it is set.")
+            description = "Only prints the effective configuration: each key, and where it is set.")
     private boolean print;
 
     private int warnings;

@@ -30,9 +30,9 @@ final class CliPageTest {
             [exit code](exit-codes.md#client). This page explains each verb (subcommand) of this CLI, as
             `bin/client.sh help VERB` does, and then [the other programs](#other-programs) in `bin/`.
 
-            Without a verb it opens a prompt, with history and completion. If its input is no terminal, it runs one verb
-            from each line until one fails, all in one JVM. `source <(bin/client.sh completion bash)` lets a shell
-            complete verbs too.
+            Without a verb, the client opens a prompt with history and completion. If its input is not a terminal, it
+            runs one verb per line until one fails, all in one JVM. `source <(bin/client.sh completion bash)` enables
+            completion in your shell.
 
             ## Options of every verb
 
@@ -46,45 +46,45 @@ final class CliPageTest {
             ## Scripts
 
             A script quotes its words as a shell does, so `jq @sh`, Python's `shlex.quote` and `printf %q` can
-            write them. Quotes may span lines, and `$'…'` has escapes. No variable is replaced, and `#` begins a
-            comment only at the start of a line. A word that no such tool writes stays as typed: `{"a":1}`,
-            `name="x"`, `f('a')`, `C:\\data`. Quotes after a `/`, or after the `=` of an option, are removed
-            as in a shell: `/srv/"my files"` is one word without quotes.
-            A word that may be either, such as `name='x'` or `C:\\my\\ files`, ends the script with its line and
-            column; put it in single quotes. Write `put -- KEY VALUE` if either may begin with a `-`.
+            write them. Quotes may span lines, and `$'…'` has escapes. Variables are not expanded, and `#` begins a
+            comment only at the start of a line. A word that no such tool would write is taken literally:
+            `{"a":1}`, `name="x"`, `f('a')`, `C:\\data`. Quotes after a `/`, or after the `=` of an option, are
+            removed as in a shell: `/srv/"my files"` is one word without quotes.
+            An ambiguous word, such as `name='x'` or `C:\\my\\ files`, stops the script with an error that gives its
+            line and column; put it in single quotes. Write `put -- KEY VALUE` if the key or value may begin with a `-`.
 
-            `-o text` prints a single value byte for byte. Lists have tabs between their cells, and the escapes
-            `\\\\`, `\\t`, `\\n`, `\\r` and `\\xHH`, which bash's `printf %b` reverses. The words of a command in the
-            log are quoted; JSON has them in `quoted` if they need quotes.
+            `-o text` prints a single value byte for byte. Lists separate their cells with tabs, and use the
+            escapes `\\\\`, `\\t`, `\\n`, `\\r` and `\\xHH`, which bash's `printf %b` reverses. The words of a
+            command in the log are quoted; if they need quotes, the JSON output has that form in the field `quoted`.
 
             ## Programs under lock and elect
 
-            **No process of the program outlives the lock.** When the program ends, or the client gets SIGTERM, SIGINT
-            or SIGHUP, all its processes get SIGTERM. The client keeps the lock until they have ended.
+            **No process of the program outlives the lock.** When the program exits, or the client receives SIGTERM,
+            SIGINT or SIGHUP, all processes of the program get SIGTERM. The client keeps the lock until they exit.
 
             | why the program stops | when it gets SIGKILL | exit code after SIGKILL |
             | --- | --- | --- |
             | a signal to the client | at a second signal, or after `--stop-timeout`, by default 1 min | 137 |
-            | it has ended, and left processes | after `--stop-timeout`, by default 5 s | its own |
+            | it has exited and left processes behind | after `--stop-timeout`, by default 5 s | its own |
             | the lock is lost, even during a stop | after about a tenth of `--ttl`, 5 s at most | 10 |
-            | the client is killed | as after a loss, from a small process beside the client | |
+            | the client is killed | as when the lock is lost, from a small watchdog process | |
 
-            So the program is gone before another client gets the lock. A warning reports each SIGKILL.
+            The program is therefore gone before another client gets the lock. Each SIGKILL is reported as a warning.
 
-            The program has its caller's variables, arguments and descriptors, and the fence in `BALSA_FENCE`. The
-            client finds its processes by the variable `BALSA_RUN`. So start a service that is meant to stay with
-            `env -u BALSA_RUN sh -c 'service &'`.
+            The program inherits the caller's environment, arguments and file descriptors, and gets the fence in
+            `BALSA_FENCE`. The client identifies the program's processes by the variable `BALSA_RUN`. To start a service
+            that should outlive the program, use `env -u BALSA_RUN sh -c 'service &'`.
 
             - While the client is paused, its program keeps running. Only the fence protects against that.
-            - The client cannot end a process of another user. It misses one whose parent has ended, if that process has
-              cleared its environment or the system is not Linux.
-            - It passes no signal on. Signal the program itself.
-            - Descriptors above 2 need Linux and bash. They are opened again, so they share neither position nor `flock`
-              with the caller, and sockets are closed.
+            - The client cannot stop another user's process. It misses a process whose parent has exited, if that
+              process has cleared its environment or the system is not Linux.
+            - The client does not forward signals. Send them to the program directly.
+            - File descriptors above 2 need Linux and bash. They are reopened, so they share neither position nor
+              `flock` with the caller, and sockets are closed.
 
             ## Time limits
 
-            `--timeout` limits each request. It also limits the wait for a leader before a backup, a change of members,
+            `--timeout` limits each request. It also limits the wait for a leader before a backup, a membership change,
             or a transfer to a named member. These limits are fixed:
 
             | what | limit |
@@ -92,7 +92,7 @@ final class CliPageTest {
             | a verb that asks all members waits after the first answer | 1 s; 3 s more for a member known to be up |
             | `diagnose` waits for each further answer | 2 s |
             | after "unavailable", the client looks for the reason | 1 s for each step; none begins after 4 s |
-            | `lock`, `elect` and `backup save` clean up after a signal | 15 s, besides the stop of a program |
+            | `lock`, `elect` and `backup save` clean up after a signal | 15 s, plus the time to stop a program |
             """;
 
     private final CommandLine verbs = Verbs.of(ClientMain.of(new TerminalContext(

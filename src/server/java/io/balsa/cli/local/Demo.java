@@ -45,7 +45,7 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--keep", description = "Leaves the cluster running and shows how to use and stop it.")
     private boolean keep;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes, at least 3; default: 3.")
+    @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes, at least 3; default: 3.")
     private int count = 3;
 
     @Option(names = "--folder", required = true, hidden = true)

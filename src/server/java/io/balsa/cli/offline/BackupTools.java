@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 /** The verbs {@code backup save}, {@code inspect} and {@code restore}. A backup is the log of a node in one file. */
 @Command(
         name = "backup",
-        description = "Saves a running cluster or a stopped node in one file, or restores it.",
+        description = "Backs up a running cluster or a stopped node to one file, or restores a backup.",
         subcommands = {BackupTools.Save.class, BackupTools.Inspect.class, BackupTools.Restore.class})
 @InternalApi
 public final class BackupTools {
@@ -51,11 +51,11 @@ public final class BackupTools {
     @Command(
             name = "save",
             description = {
-                "Writes a snapshot and the log after it into one file with checksums. The file gets its name only"
-                        + " after it is synced and checked.",
-                "Without --data, downloads them from the leader while clients go on writing; the file has every write"
-                        + " that was acknowledged before. With --data, reads the folder of a stopped node and changes"
-                        + " nothing in it; a torn tail is left out."
+                "Writes a snapshot and the log after it to one file, with checksums. The file gets its"
+                        + " final name only after it is synced and verified.",
+                "Without --data, it downloads them from the leader while clients keep writing; the file"
+                        + " contains every write that was acknowledged before the backup began. With --data, it reads"
+                        + " the folder of a stopped node without changing it, and omits a torn tail."
             })
     @Covers(Scope.CLUSTER)
     public static final class Save extends OfflineVerb {
@@ -141,10 +141,10 @@ public final class BackupTools {
             name = "restore",
             description = {
                 "Creates the data folder for a node of a new cluster from a backup.",
-                "The members are those of --peers, else of raft.peers in --config, else those of the backup. If"
-                        + " there are several, restore all of them from the same file, with the same members,"
-                        + " before you start any; or restore one, start it, and add the others to it.",
-                "The new cluster ends all sessions with their locks, and grants larger fences than the old one."
+                "The members come from --peers, or else from raft.peers in --config, or else from the"
+                        + " backup. If there are several, restore all of them from the same file, with the same"
+                        + " members, before you start any. Alternatively, restore one, start it, and add the others.",
+                "The new cluster closes all sessions, releases their locks, and grants larger fences than the old one."
             })
     @Covers(Scope.CLUSTER)
     public static final class Restore extends OfflineVerb {

@@ -33,9 +33,8 @@ final class DataOption {
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description =
-                    "The data folder of a stopped node, raft.data-dir/NODE/GROUP; or a folder above it, if it holds"
-                            + " only one.")
+            description = "The data folder of a stopped node, raft.data-dir/NODE/GROUP, or a parent folder that"
+                    + " contains only one.")
     private Path folder;
 
     /**

@@ -27,8 +27,8 @@ public final class LogTools {
             name = "dump",
             description = {
                 "Prints the log of a stopped node, entry by entry. Changes nothing.",
-                "With -o json there is one document for each entry. A data folder does not say which entries are"
-                        + " committed. TIME is log time, in ms. It does not advance without a leader."
+                "With -o json, each entry is one document. A data folder does not record which entries are"
+                        + " committed. TIME is log time in ms, which does not advance without a leader."
             })
     @Covers(Scope.GROUP)
     public static final class Dump extends OfflineVerb {
@@ -62,8 +62,10 @@ public final class LogTools {
             name = "verify",
             description = {
                 "Reads every byte in the data folder of a stopped node and checks it. Changes nothing.",
-                "Of a state on disk it checks the files of the newest snapshot, from which a start makes the others.",
-                "A torn tail is no damage: a crash leaves it, and the next start removes it. Exit code 5 means damage."
+                "For a state on disk, it checks the files of the newest snapshot, from which the node"
+                        + " rebuilds the others at startup.",
+                "A torn tail does not count as damage: a crash leaves it, and the next start removes it."
+                        + " Exit code 5 means damage."
             })
     @Covers(Scope.GROUP)
     public static final class Verify extends OfflineVerb {
@@ -89,7 +91,7 @@ public final class LogTools {
             name = "repair",
             description = {
                 "Removes a torn tail from the log of a stopped node, as its next start would, and shows it.",
-                "Never removes bytes that were known to be synced: if those are damaged, it exits with 5."
+                "It never removes bytes that are known to have been synced: if those are damaged, it exits with 5."
             })
     @Covers(Scope.GROUP)
     public static final class Repair extends OfflineVerb {

@@ -34,9 +34,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Makes raft.peers of --config the members in the log of a stopped node, after a majority is lost.",
-            "Use it on one node only, the one with the most complete log. All others start with an empty data"
-                    + " folder and raft.join = on. Without --i-accept-data-loss it only shows what would be lost"
+            "Recovers from the loss of a majority: sets the members in a stopped node's log to raft.peers of --config.",
+            "Run it on only one node, the one with the most complete log. Start all others with an empty"
+                    + " data folder and raft.join = on. Without --i-accept-data-loss, it only shows what would be lost"
                     + " and kept, and exits with 7."
         })
 @InternalApi
@@ -45,7 +45,9 @@ public final class Recover extends OfflineVerb {
     @Mixin
     private DataOption data;
 
-    @Option(names = "--i-accept-data-loss", description = "Changes the log, although acknowledged writes may be lost.")
+    @Option(
+            names = "--i-accept-data-loss",
+            description = "Changes the log, even though acknowledged writes may be lost.")
     private boolean accepted;
 
     @Option(names = "--dry-run", description = "Only shows what would be lost and kept.")
