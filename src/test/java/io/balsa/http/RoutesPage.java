@@ -20,20 +20,23 @@ public final class RoutesPage {
             *This page is generated from `openapi.json` and the answers of a running node. The build fails when it is
             out of date.*
 
-            This is the reference of every route (endpoint) of the REST API. [HTTP](http-api.md) shows how to use them
+            This page describes every route (endpoint) of the REST API. [HTTP](http-api.md) shows how to use them
             together, and each node serves the OpenAPI description at `/api/v1/openapi.json`.
 
-            - **The role** of a route matters once [tokens or HTTPS](security.md#http) are on. The role `read` is
+            - **The role** of a route applies once [tokens or HTTPS](security.md#http) are on. The `read` role is
               checked only with `raft.http.protect-reads`.
-            - **The scope** matters with [shards](shards-operations.md#scopes). Put `/sets/SET`, `/groups/NAME` or
-              `/shards/SET/KEY` before a
-              path to ask one group. Without such a prefix, a route of scope *group* or *set* covers only `main`, and
-              one of scope *cluster* covers all groups. The header `Raft-Group` names the one group that has answered.
+            - **The [scope](shards-operations.md#scopes)** applies to a cluster with shards. Without a prefix, a route
+              with scope *group* or *set* covers only `main`, and one with scope *cluster* covers all groups.
+            - **A prefix** before the path selects shards, as in `/sets/accounts/api/v1/kv/acme`. `/groups/NAME` selects
+              one group, and `/shards/SET/KEY` the shard that owns a key. `/sets/SET` selects a whole set, for values,
+              commands, queries, sessions, locks and readers. The `Raft-Group` header names the group that
+              answered, if there was only one.
             - **A duration** is a number with `ms`, `s`, `m`, `h` or `d`. Without a unit it is in seconds.
-            - **The examples** begin with one node, which has a work queue as its machine `queue`. `$session` is the id
-              from [`POST /api/v1/sessions`](#post-apiv1sessions). `$last` is the id of an event, and `$index` is from
-              an alarm.
-            - **The answers** are indented here. `…` marks a cut, and general headers such as `Date` are left out.
+            - **The examples** start with one node, which runs a work queue as the state machine `queue`. `$session` is
+              the id from [`POST /api/v1/sessions`](#post-apiv1sessions). `$last` is the id of an event, and `$index`
+              comes from an alarm.
+            - **The responses** are indented here. `…` marks an omission, and general headers such as `Date` are not
+              shown.
             """;
 
     /** A route belongs to the first section that matches the first word of its path. */
@@ -92,7 +95,7 @@ public final class RoutesPage {
                 + "\n"
                 + list("Parameters", parameters)
                 + list("Body", body(operation.path("requestBody")))
-                + list("Answers", answers(operation.get("responses")))
+                + list("Responses", answers(operation.get("responses")))
                 + examples.get(operation.get("operationId").asText());
     }
 
