@@ -13,8 +13,8 @@ public enum Consistency {
      */
     LEASE,
     /**
-     * Any node answers at once from the state it has applied. The answer may be arbitrarily old, unless a maximum age
-     * is given.
+     * Any node answers immediately from the state it has applied. The answer may be arbitrarily old, unless a maximum
+     * age is given.
      */
     STALE
 }

@@ -44,15 +44,15 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A Raft server inside your program, with a client of its cluster. Requests work on any server, because the client
- * sends them to the leader when necessary. {@link BalsaClient} says how they end.
+ * sends them to the leader when necessary. {@link BalsaClient} describes their outcomes.
  *
- * <p>The server stops for good when its disk fails or is damaged, when the state machine throws an exception, or when
- * an invariant is violated. All later requests fail with the cause, and {@link #whenStopped} completes. The program
- * must then end its process, because after a disk failure only recovery in a new process can tell what is on disk.
+ * <p>The server stops permanently when its disk fails or is damaged, when the state machine throws an exception, or
+ * when an invariant is violated. All later requests fail with the cause, and {@link #whenStopped} completes. The
+ * program must then exit, because after a disk failure only recovery in a new process can tell what is on disk.
  *
- * <p>{@link #start} and {@code Connection.open} use the context class loader of the calling thread if that finds Balsa,
- * and otherwise the loader of Balsa. That loader provides the defaults and the classes that settings name. It is also
- * the context class loader of the state machine's thread.
+ * <p>{@link #start} and {@code Connection.open} use the context class loader of the calling thread if it can load
+ * Balsa, and otherwise the loader of Balsa. That loader provides the defaults and the classes that settings name. It is
+ * also the context class loader of the state machine's thread.
  */
 public final class Raft implements BalsaClient, AutoCloseable {
     private static final String EMBEDDED = "raft.http.embedded";
@@ -80,17 +80,17 @@ public final class Raft implements BalsaClient, AutoCloseable {
      * which the class path must have the artifact {@code balsa}; if the port is in use, the server stops. A failed
      * start releases everything: no thread keeps the process alive, and the data folder is unlocked.
      *
-     * <p>When the process shuts down normally, for example after SIGTERM, the server hands leadership over. It goes on
-     * serving the shutdown hooks of the program, until one of them closes it or the process has ended. If {@code
-     * pekko.coordinated-shutdown.run-by-jvm-shutdown-hook} is off, only {@link #close} hands leadership over.
+     * <p>When the process shuts down normally, for example after SIGTERM, the server transfers leadership. It keeps
+     * serving the shutdown hooks of the program, until one of them closes it or the process has exited. If
+     * {@code pekko.coordinated-shutdown.run-by-jvm-shutdown-hook} is off, only {@link #close} transfers leadership.
      *
      * @param config the settings of {@code reference.conf}, of which at least {@code raft.cluster-id}, {@code
      *     raft.node-id} and {@code raft.peers} must be given
      * @param machine the state machine, with nothing applied to it yet
-     * @throws io.balsa.config.BadConfigException naming every problem at once
-     * @throws io.balsa.config.host.MissingAddressException when this machine does not have the address that {@code
-     *     raft.peers} gives to the node, or cannot resolve its name, within half a minute
-     * @throws io.balsa.config.system.IncompatibleLibrariesException when a library on the class path does not fit
+     * @throws io.balsa.config.BadConfigException listing all problems
+     * @throws io.balsa.config.host.MissingAddressException when this host does not have the address that
+     *     {@code raft.peers} assigns to the node, or cannot resolve its name, within 30 seconds
+     * @throws io.balsa.config.system.IncompatibleLibrariesException when a library on the class path is incompatible
      * @throws IllegalStateException when the class path has two versions of Balsa
      * @throws RuntimeException when recovery fails, because the data folder belongs to another node, is in use by
      *     another process, or is damaged
@@ -100,10 +100,10 @@ public final class Raft implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Does {@link #start(Config, StateMachine)} for a node with {@code raft.shards}.
+     * Like {@link #start(Config, StateMachine)}, but for a node with {@code raft.shards}.
      *
-     * @param shards for the name of each set, what creates a new state machine in each call. A set may be left out
-     *     if its settings name a class
+     * @param shards for the name of each set, a supplier that creates a new state machine on each call. A set may be
+     *     left out if its settings name a class
      * @throws IllegalArgumentException when the settings lack one of these sets
      */
     public static Raft start(
@@ -222,12 +222,12 @@ public final class Raft implements BalsaClient, AutoCloseable {
         return connection().machine(name);
     }
 
-    /** Does {@link Connection#shards}. */
+    /** Same as {@link Connection#shards}. */
     public CompletionStage<Shards> shards(String set) {
         return connection().shards(set);
     }
 
-    /** Returns the connection of this server to its cluster. It ends with this server. */
+    /** Returns the connection of this server to its cluster. It is closed when this server stops. */
     @Override
     public Connection connection() {
         return connection.join();
@@ -247,8 +247,8 @@ public final class Raft implements BalsaClient, AutoCloseable {
 
     /**
      * Completes when the server has stopped: with true after {@link #close}, and with false after a failure. A shutdown
-     * hook may wait for this, so after a call of this method the server is closed 30 seconds after its process has
-     * begun to shut down.
+     * hook may wait for this, so once this method has been called, the server is closed 30 seconds after the JVM begins
+     * to shut down.
      */
     public CompletionStage<Boolean> whenStopped() {
         hook.stopIsAwaited(this::close);
@@ -258,7 +258,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
     /**
      * Waits up to a second for outstanding answers and closes the client's session. Transfers leadership if this server
      * is the leader, for up to three seconds, writes everything to disk, and stops. Requests without an answer then
-     * fail, and new requests are rejected. Returns after at most twelve seconds, also on an interrupted thread.
+     * fail, and new requests are rejected. Returns after at most twelve seconds, even on an interrupted thread.
      */
     @Override
     public void close() {

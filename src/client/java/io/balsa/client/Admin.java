@@ -17,14 +17,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The administration of a cluster, from {@link BalsaClient#admin}. Nodes are named by their ids, and each request finds
- * the leader by itself.
+ * The administration API of a cluster, obtained from {@link BalsaClient#admin}. Nodes are named by their ids, and each
+ * request finds the leader automatically.
  *
- * <p>Stages fail as those of a {@link BalsaClient} do, and every request is safe to repeat. A request has up to three
- * steps: finding the leader, asking it, and seeing the result. Each may take {@code raft.client.timeout}.
+ * <p>Stages fail as those of a {@link BalsaClient} do, and every request is safe to retry. A request has up to three
+ * steps: finding the leader, asking it, and observing the result. Each may take {@code raft.client.timeout}.
  *
- * <p>With shards, {@link #verify}, {@link #balance} and {@link #drain} cover the whole cluster. The other requests are
- * about one group: use the {@code admin()} of a shard's client for that shard.
+ * <p>With shards, {@link #verify}, {@link #balance} and {@link #drain} cover the whole cluster. The other requests
+ * apply to one group: use the {@code admin()} of a shard's client for that shard.
  */
 public final class Admin {
     private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofMillis(500), Duration.ofSeconds(3));
@@ -45,7 +45,7 @@ public final class Admin {
     }
 
     /**
-     * Adds a member without a vote (§6). Start its node, and {@link #promote} it.
+     * Adds a non-voting member, or learner (§6). Then start its node, and {@link #promote} it.
      *
      * @param address {@code host:port}, or the node's full address
      * @throws IllegalArgumentException when it is not an address
@@ -54,25 +54,30 @@ public final class Admin {
         return change(Members.adding(Map.of(id, PeerAddress.checked(address))));
     }
 
-    /** Gives members a vote, as soon as they have nearly the whole log and have shown the state of the voters. */
+    /**
+     * Promotes members to voters, as soon as they have caught up with the log and their state matches that of the
+     * voters.
+     */
     public CompletionStage<Void> promote(String... ids) {
         return change(Members.promoting(ids));
     }
 
-    /** Takes the vote from members. They stay in the cluster. */
+    /** Demotes voters to learners. They stay in the cluster. */
     public CompletionStage<Void> demote(String... ids) {
         return change(Members.demoting(ids));
     }
 
-    /** Removes members. Stop their nodes afterwards. A repetition succeeds, as long as the leader remembers them as
-     * former members; any other id is refused. */
+    /**
+     * Removes members. Stop their nodes afterwards. A retry succeeds as long as the leader remembers them as former
+     * members; any other id is refused.
+     */
     public CompletionStage<Void> remove(String... ids) {
         return change(Members.removing(ids));
     }
 
     /**
-     * Makes a voter the leader (thesis §3.10). The stage completes when it leads. A node declines until it has run for
-     * {@code raft.election-timeout.min}. A transfer to a suspended member is refused.
+     * Makes a voter the leader (thesis §3.10). The stage completes when it is the leader. A node declines until it has
+     * run for {@code raft.election-timeout.min}. A transfer to a suspended member is refused.
      */
     public CompletionStage<Void> transferLeadership(String id) {
         return begin(() -> administration.transfer(Optional.of(id)).thenAccept(after -> {}));
@@ -90,9 +95,9 @@ public final class Admin {
     }
 
     /**
-     * Makes all members digest their state at one index, and compares the digests. Members that do not answer are left
-     * out. Fails when fewer than two of several members could be compared. The result is not sound when a machine has
-     * given no digest.
+     * Makes all members compute a digest of their state at the same index, and compares the digests. Members that do
+     * not answer are left out. Fails when fewer than two of several members could be compared. The result is not sound
+     * when a state machine has not provided a digest.
      *
      * <p>It does the same in each shard. The result is not sound if a shard cannot be compared.
      *
@@ -103,10 +108,10 @@ public final class Admin {
     }
 
     /**
-     * Replaces the state of a follower by the leader's, and ends its suspension. A leader refuses: {@link
-     * #transferLeadership} first.
+     * Replaces the state of a follower with the leader's, and lifts its suspension. The leader cannot be refilled: call
+     * {@link #transferLeadership} first.
      *
-     * @param wait how long to wait for the end. After that the outcome is unknown, and the member goes on
+     * @param wait how long to wait for completion. After that, the outcome is unknown, and the refill continues
      * @return the last entry that the member has applied to its new state
      */
     public CompletionStage<Long> refill(String id, Duration wait) {
@@ -125,10 +130,10 @@ public final class Admin {
     }
 
     /**
-     * Moves shards until all members have about as many. The stage completes when the moves have ended.
+     * Moves shards until they are spread evenly over all members. The stage completes when the moves have finished.
      *
-     * @param wait how long to wait for that. Afterwards the outcome is unknown, and the moves go on. With zero, the
-     *     stage completes when the cluster has the plan
+     * @param wait how long to wait for that. Afterwards the outcome is unknown, and the moves continue. With zero, the
+     *     stage completes when the plan is committed
      * @param include drained members that may get shards again
      */
     public CompletionStage<Void> balance(Duration wait, String... include) {
@@ -136,7 +141,7 @@ public final class Admin {
     }
 
     /**
-     * Moves all shards away from members, which may be down. Do this before you {@link #remove} them.
+     * Moves all shards off the given members, even if they are down. Do this before you {@link #remove} them.
      *
      * @param wait as for {@link #balance}
      * @throws IllegalArgumentException when no member is named
@@ -165,7 +170,7 @@ public final class Admin {
         return administration;
     }
 
-    /** Returns the requests to single nodes, with their whole answers. */
+    /** Returns the API for requests to individual nodes, which returns their complete replies. */
     @LowLevel
     public NodeAdmin nodes() {
         return new ConnectionNodeAdmin(connection);

@@ -7,35 +7,35 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Everything that a program asks of a cluster. A node ({@link io.balsa.Raft}) and a {@link Connection} talk to the main
- * state machine, and {@link #machine} returns the same for a named one. Programs do not implement this interface.
+ * The client API of a cluster. A node ({@link io.balsa.Raft}) and a {@link Connection} address the main state machine,
+ * and {@link #machine} returns a client for a named one. Applications do not implement this interface.
  *
- * <p>All methods may be called from any thread, also in a shutdown hook. A command or query ends within {@code
- * raft.client.timeout}, with a value or with one of
+ * <p>All methods may be called from any thread, including in a shutdown hook. A command or query completes within
+ * {@code raft.client.timeout}, with a value or with one of
  *
  * <ul>
- *   <li>{@link RefusedException}: not carried out, and repeating it will not help until the cause is gone;
- *   <li>{@link UnavailableException}: not carried out, and repeating it may help;
- *   <li>{@link OutcomeUnknownException}: may or may not have been carried out.
+ *   <li>{@link RefusedException}: not executed, and retrying will not help until the cause is removed;
+ *   <li>{@link UnavailableException}: not executed, and retrying may help;
+ *   <li>{@link OutcomeUnknownException}: may or may not have been executed.
  * </ul>
  *
  * <p>Stages complete on one thread, in the order of the answers. A callback that blocks there delays the later stages
- * for a second, and never the renewal of a lock. One that waits for a later stage gets an {@link
- * IllegalStateException}. Up to 100 callbacks may block at a time. While the answers that wait for callbacks exceed
- * {@code raft.client.max-pending} bytes, new requests fail as unavailable.
+ * for a second, and never the renewal of a lock. A callback that waits for a later stage gets an
+ * {@link IllegalStateException}. Up to 100 callbacks may block at a time. While the answers that wait for callbacks
+ * exceed {@code raft.client.max-pending} bytes, new requests fail with an {@code UnavailableException}.
  */
 public interface BalsaClient extends ConnectionSource {
     /**
      * Commits and applies a command, exactly once.
      *
      * @param command must not be changed afterwards; at most {@code raft.max-command-size} bytes
-     * @return the command's index in the log, and the reply of the state machine. Fails at once while requests of more
-     *     than {@code raft.client.max-pending} bytes wait for an answer
+     * @return the command's index in the log, and the reply of the state machine. Fails immediately while requests of
+     *     more than {@code raft.client.max-pending} bytes wait for an answer
      */
     CompletionStage<Applied> submit(byte[] command);
 
     /**
-     * Queries the state machine. The answer includes every command that was acknowledged before.
+     * Queries the state machine. The answer reflects every command that was acknowledged before the call.
      *
      * @param query must not be changed afterwards
      * @return the answer, and the last index that was applied to the queried state
@@ -44,12 +44,12 @@ public interface BalsaClient extends ConnectionSource {
         return read(query, Consistency.LINEARIZABLE);
     }
 
-    /** Does {@link #read(byte[])} with another guarantee. */
+    /** Like {@link #read(byte[])}, but with the given consistency. */
     CompletionStage<Applied> read(byte[] query, Consistency consistency);
 
     /**
-     * Does {@link #read(byte[])} on any node that has applied everything that was committed {@code maxAge} before it
-     * received the query. Fails as unavailable when there is no such node.
+     * Like {@link #read(byte[])}, but on any node that has applied everything that was committed {@code maxAge} before
+     * it received the query. Fails with an {@code UnavailableException} when there is no such node.
      *
      * @param maxAge at least one millisecond; guaranteed as long as no clock gains or loses more than {@code
      *     raft.read.clock-drift-percent}
@@ -57,34 +57,34 @@ public interface BalsaClient extends ConnectionSource {
     CompletionStage<Applied> read(byte[] query, Duration maxAge);
 
     /**
-     * Does {@link #read(byte[])} when the state has changed in the way that the query names. This needs a {@link
-     * io.balsa.machine.Watchable} machine; others answer at once. So does a leader with {@code raft.max-pending-reads}
-     * such queries, so pause before you repeat a query that was answered too early.
+     * Like {@link #read(byte[])}, but waits until the state has changed in the way that the query specifies. This needs
+     * a {@link io.balsa.machine.Watchable} state machine; others answer immediately. So does a leader with
+     * {@code raft.max-pending-reads} such queries, so pause before you retry a query that was answered too early.
      *
      * @param wait how long to wait for the change, in addition to the timeout and at most five minutes; after that the
-     *     query is answered without it
+     *     query is answered anyway
      */
     CompletionStage<Applied> await(byte[] query, Duration wait);
 
     /**
-     * Subscribes to the committed entries of the log. The client of a named machine gets only the commands that were
-     * sent to that name, so none if the name is wrong. Close the subscription when you no longer need it.
+     * Subscribes to the committed entries of the log. The client of a named state machine gets only the commands that
+     * were sent to that name, so none if the name is wrong. Close the subscription when you no longer need it.
      *
-     * @param from index of the first entry, from 1 on; the subscription waits for one that is not committed yet
+     * @param from index of the first entry, starting at 1; the subscription waits for one that is not committed yet
      * @throws IllegalArgumentException when the index is less than 1
      */
     LogSubscription subscribe(long from);
 
     /**
-     * Returns the client of one of several state machines. Its commands and queries are refused when the nodes have no
-     * machine of this name, or some of them are too old to have named machines. The first request of a connection
-     * checks that, and may take twice the timeout.
+     * Returns the client of a named state machine. Its commands and queries are refused when the nodes have no state
+     * machine of this name, or some of them are too old to support named state machines. The first request of a
+     * connection checks that, and may take twice the timeout.
      *
      * @param name the name under which it was added to {@link io.balsa.machine.NamedMachines}
      */
     BalsaClient machine(String name);
 
-    /** Returns the administration of the cluster: status, members, leadership and snapshots. */
+    /** Returns the administration API of the cluster: status, members, leadership and snapshots. */
     default Admin admin() {
         return new Admin(connection());
     }

@@ -29,7 +29,7 @@ public record ClusterStatus(long term, Optional<String> leader, List<Member> mem
      *
      * @param voter false for a learner, which receives the log but has no vote
      * @param appliedIndex the last entry that it has applied; empty when it does not answer
-     * @param alarms what needs an operator; none when it does not answer
+     * @param alarms the conditions that need an operator's attention; none when it does not answer
      * @param versions of its state machines that have versions; none when it does not answer
      */
     public record Member(

@@ -22,16 +22,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A session that this process keeps alive. A state machine can hold things for it, such as a lock, which end with it:
- * see {@link io.balsa.typed.TypedClient#in}, and {@link io.balsa.machine.SessionMachine}.
+ * A session that this process keeps alive. A state machine can hold resources for it, such as a lock, which are
+ * released when it ends: see {@link io.balsa.typed.TypedClient#in}, and {@link io.balsa.machine.SessionMachine}.
  *
  * <p>The session sends a renewal when no command has been answered for a third of its time to live. Each answer proves
- * that the session lives on for its time to live from the moment at which the command was sent. When that time has
- * passed without another answer, the session is lost for this process, <em>before</em> the cluster can end it: the time
- * is shorter by what the clocks may gain or lose ({@code raft.read.clock-drift-percent}). A process that was paused
- * learns this late, so a storage must also compare fences.
+ * that the session stays alive for its time to live, counted from the moment at which the command was sent. When that
+ * time has passed without another answer, this process considers the session lost, <em>before</em> the cluster can
+ * expire it: the local deadline is shortened by the allowed clock drift ({@code raft.read.clock-drift-percent}). A
+ * process that was paused learns this late, so external storage must also check fences.
  *
- * <p>A lost session never comes back. Open another one.
+ * <p>A lost session cannot be recovered. Open another one.
  */
 public final class KeptSession implements AutoCloseable {
     /** The reason with which a session ends when its program closes it. */
@@ -89,8 +89,8 @@ public final class KeptSession implements AutoCloseable {
     /**
      * Opens a session.
      *
-     * @param timeToLive how long the session lives without an answer, from one second on; at most {@code
-     *     raft.session.expire-after} of the cluster
+     * @param timeToLive how long the session lives without an answer, at least one second and at most
+     *     {@code raft.session.expire-after} of the cluster
      * @return fails as the requests of a {@link Connection} do; with a {@link RefusedException} while a node of the
      *     cluster is too old
      */
@@ -148,7 +148,10 @@ public final class KeptSession implements AutoCloseable {
         return granted;
     }
 
-    /** Returns the id by which the state machine knows this session. It is a secret: who has it can use the session. */
+    /**
+     * Returns the id by which the state machine knows this session. It is a secret: anyone who has it can use the
+     * session.
+     */
     public long id() {
         return id;
     }
@@ -177,8 +180,8 @@ public final class KeptSession implements AutoCloseable {
     }
 
     /**
-     * Completes with the reason when the session is lost or closed. Each stage that this returns completes on a thread
-     * of its own, so its callbacks may block.
+     * Completes with the reason when the session is lost or closed. Each stage that this returns completes on a
+     * dedicated thread, so its callbacks may block.
      */
     public CompletionStage<String> ended() {
         CompletableFuture<String> own = connection.runtime().direct() == connection
@@ -214,13 +217,13 @@ public final class KeptSession implements AutoCloseable {
     }
 
     /**
-     * Applies a command of this session exactly once. It is sent again until it is answered.
+     * Applies a command of this session exactly once. It is retried until it is answered.
      *
-     * @return fails with a {@link SessionLostException} when the session ends before that, with a {@link
-     *     RefusedException} when it is certainly not applied, for example because it is too large, and with an {@link
-     *     AnswerTooLargeException} when its reply is. Fails with another {@link OutcomeUnknownException} when the
-     *     cluster had no more memory for the replies of this session ({@code raft.session.max-replies}), and cannot say
-     *     whether it has applied the command
+     * @return fails with a {@link SessionLostException} when the session ends before that, with a
+     *     {@link RefusedException} when it is certainly not applied, for example because it is too large, and with an
+     *     {@link AnswerTooLargeException} when its reply is too large. Fails with another
+     *     {@link OutcomeUnknownException} when the cluster had no more memory for the replies of this session
+     *     ({@code raft.session.max-replies}), and cannot tell whether it has applied the command
      */
     public CompletionStage<Applied> submit(byte[] command) {
         Objects.requireNonNull(command, "command");
@@ -236,7 +239,7 @@ public final class KeptSession implements AutoCloseable {
         return commands.submit(MachineAddress.put(machine, command), true);
     }
 
-    /** Returns the client of one of several machines, whose {@code submit} is that of this session. */
+    /** Returns the client of a named state machine, whose {@code submit} sends commands in this session. */
     public BalsaClient machine(String name) {
         return new MachineClient(connection, name, Optional.of(this));
     }
@@ -272,8 +275,8 @@ public final class KeptSession implements AutoCloseable {
     }
 
     /**
-     * Ends the session, and everything that it holds. Waits for up to two seconds until the cluster has confirmed it.
-     * Without that, the cluster ends the session when its time to live is over.
+     * Closes the session, and releases everything that it holds. Waits up to two seconds for the cluster to confirm.
+     * Without a confirmation, the session expires after its time to live.
      */
     @Override
     public void close() {

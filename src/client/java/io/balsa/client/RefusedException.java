@@ -5,8 +5,8 @@ import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 
 /**
- * The request was refused and not carried out. Repeating it will not help until the cause is removed, such as a state
- * that has reached its quota. The message names the cause.
+ * The request was refused and not executed. Retrying will not help until the cause is removed, such as a state that has
+ * reached its quota. The message names the cause.
  */
 public final class RefusedException extends RuntimeException {
     private final Outcome.Refusal refusal;

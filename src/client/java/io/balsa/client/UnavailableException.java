@@ -1,7 +1,7 @@
 package io.balsa.client;
 
 /**
- * The request was not carried out and never will be: there is no leader, no server answers, or too many requests are
+ * The request was not executed and never will be: there is no leader, no server answers, or too many requests are
  * waiting.
  */
 public final class UnavailableException extends RuntimeException {

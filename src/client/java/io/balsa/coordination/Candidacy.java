@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** The part that a program takes in an {@link Election}, until it closes this object or its {@link Coordination}. */
+/**
+ * A program's participation in an {@link Election}, which lasts until it closes this object or its
+ * {@link Coordination}.
+ */
 public final class Candidacy implements AutoCloseable {
     private static final Log LOG = new Log(Candidacy.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -62,15 +65,15 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /**
-     * Leaves the election. A leader ends its work first: others follow when {@code elected} and {@code lost} have
-     * returned. Waits up to five seconds for that, also on an interrupted thread.
+     * Leaves the election. A leader stops its work first: another candidate is elected once {@code elected} and
+     * {@code lost} have returned. Waits up to five seconds for that, even on an interrupted thread.
      */
     @Override
     public void close() {
         Waits.uninterruptibly(leave(), CLOSE_TIMEOUT);
     }
 
-    /** Does {@link #close} without blocking. */
+    /** Asynchronous version of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
         CompletionStage<?> unused = leave();
         return context.stageForProgram(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));

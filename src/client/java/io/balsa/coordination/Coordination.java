@@ -27,21 +27,21 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Each instance has one session, which it opens when it first needs one and keeps alive in the background. Create
- * one for each process. When the session can't be renewed, everything that is held is lost: the program learns this
- * before any other can get it. The next request opens a new session.
+ * one for each process. When the session cannot be renewed, everything that it holds is lost, and the program is
+ * notified before any other can acquire it. The next request opens a new session.
  *
- * <p>All methods may be called from any thread, also in a shutdown hook. They fail as the requests of a {@link
- * Connection} do: with {@link io.balsa.client.UnavailableException} when nothing was done and nothing will be, with
- * {@link io.balsa.client.OutcomeUnknownException} when it may have been done, and with {@link
- * io.balsa.client.RefusedException} when repeating will not help until the cause is gone. An interrupt ends a wait with
- * the first of these, or with the second if a write has been sent; the thread keeps the interrupt.
+ * <p>All methods may be called from any thread, including in a shutdown hook. They fail as the requests of a
+ * {@link Connection} do: with {@link io.balsa.client.UnavailableException} when nothing was done and nothing will be,
+ * with {@link io.balsa.client.OutcomeUnknownException} when it may have been done, and with
+ * {@link io.balsa.client.RefusedException} when retrying will not help until the cause is removed. An interrupt ends a
+ * wait with the first of these, or with the second if a write has been sent; the thread keeps its interrupt status.
  *
- * <p>Each method that waits has a twin whose name ends in {@code Async} and that returns a stage. Use it in actors, and
- * in callbacks of the stages of the same client. There a blocking method fails with an {@link IllegalStateException},
- * except {@code close}. Listeners have threads of their own, and may call all methods.
+ * <p>Each blocking method has a counterpart whose name ends in {@code Async} and that returns a stage. Use it in
+ * actors, and in callbacks of the stages of the same client. There a blocking method fails with an
+ * {@link IllegalStateException}, except {@code close}. Listeners run on dedicated threads, and may call all methods.
  */
 public final class Coordination implements AutoCloseable {
-    /** The time to live of the session, unless the program gives another. */
+    /** The default time to live of the session. */
     public static final Duration TIME_TO_LIVE = Duration.ofSeconds(10);
 
     private static final Duration LISTENERS_TIMEOUT = Duration.ofSeconds(5);
@@ -69,16 +69,16 @@ public final class Coordination implements AutoCloseable {
         this.keys = new KeyClient(context);
     }
 
-    /** Uses a cluster with a time to live of {@link #TIME_TO_LIVE}. */
+    /** Creates an instance whose session has a time to live of {@link #TIME_TO_LIVE}. */
     public static Coordination of(ConnectionSource cluster) {
         return of(cluster, TIME_TO_LIVE);
     }
 
     /**
-     * Uses a cluster.
+     * Creates an instance whose session has the given time to live.
      *
-     * @param timeToLive how long others wait for what a dead process has held. A process that is paused or cut off for
-     *     nearly as long loses what it holds. At least one second
+     * @param timeToLive how long other processes wait for the locks of one that has died. A process that is paused or
+     *     disconnected for nearly this long loses everything that it holds. At least one second
      * @throws IllegalArgumentException when it is shorter
      */
     public static Coordination of(ConnectionSource cluster, Duration timeToLive) {
@@ -87,14 +87,14 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Uses a set of {@code raft.shards}; does not block. Each key and each lock is in the shard that its whole name
-     * chooses. If the name has a tag in braces, as <code>orders/{acme}/7</code> has, only the tag counts.
+     * Creates an instance for a set of {@code raft.shards}; does not block. Each key and each lock is routed to a shard
+     * by its whole name. If the name has a tag in braces, as <code>orders/{acme}/7</code> has, only the tag counts.
      *
      * <ul>
      *   <li>All keys of a {@link Transaction} must have the same tag.
      *   <li>{@link SharedMap#entries} and the start of a watch fail while one of their shards is down.
      *   <li>A watch keeps the order of the changes within each shard, and each shard has its own indexes.
-     *   <li>There is a session in each shard that is used. Its loss ends only what it has held.
+     *   <li>There is a session in each shard that is used. Its loss releases only what that session held.
      * </ul>
      *
      * @throws IllegalArgumentException when no set can have this name
@@ -104,7 +104,8 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Does {@link #ofSet(ConnectionSource, String)} with a time to live as in {@link #of(ConnectionSource, Duration)}.
+     * Like {@link #ofSet(ConnectionSource, String)}, but with a time to live as in
+     * {@link #of(ConnectionSource, Duration)}.
      */
     public static Coordination ofSet(ConnectionSource cluster, String set, Duration timeToLive) {
         return new Coordination(cluster.connection(), Optional.of(set), timeToLive);
@@ -116,7 +117,7 @@ public final class Coordination implements AutoCloseable {
         return context.isOfSet() ? "{" + KeyClient.text(ShardSet.routingKeyOf(KeyClient.bytes(key))) + "}" : "";
     }
 
-    /** Returns the lock with this name, which one holder at a time can have. */
+    /** Returns the lock with this name, which has at most one holder at a time. */
     public SharedLock lock(String name) {
         return new SharedLock(context, name, holds);
     }
@@ -135,7 +136,7 @@ public final class Coordination implements AutoCloseable {
         return new Election(context, name);
     }
 
-    /** Returns the counter with this name, which begins at 0. It is the key of that name of the key-value store. */
+    /** Returns the counter with this name, which starts at 0. It is stored under that key in the key-value store. */
     public SharedCounter counter(String name) {
         return new SharedCounter(keys, name);
     }
@@ -151,10 +152,11 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Calls a listener each time the session is lost, and with it all locks, permits, leaderships and values of {@link
-     * SharedMap#putWhileAlive}. The call begins before another program can get any of them. {@link #close} is no loss.
+     * Calls a listener each time the session is lost, and with it all locks, permits, leaderships and values of
+     * {@link SharedMap#putWhileAlive}. The call begins before another program can acquire any of them. {@link #close}
+     * does not count as a loss.
      *
-     * @param listener gets the reason, on a thread of its own, and may block. What it throws is logged
+     * @param listener gets the reason, on a dedicated thread, and may block. Exceptions that it throws are logged
      * @return this object
      */
     public Coordination onLost(Consumer<String> listener) {
@@ -163,9 +165,9 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Leaves all elections, ends all watches and registrations, and tells all holders. Then ends the session, so that
-     * others get what it held. Waits up to five seconds for the listeners and interrupts those that still run, and
-     * waits up to two for the cluster, also on an interrupted thread. The cluster's client stays open.
+     * Leaves all elections, closes all watches and registrations, and notifies all holders. Then closes the session, so
+     * that others can acquire what it held. Waits up to five seconds for the listeners and interrupts those that still
+     * run, and waits up to two seconds for the cluster, even on an interrupted thread. The cluster's client stays open.
      */
     @Override
     public void close() {
@@ -195,7 +197,7 @@ public final class Coordination implements AutoCloseable {
         Waits.uninterruptibly(KeptSession.closeInCluster(last), CLUSTER_TIMEOUT);
     }
 
-    /** Does {@link #close} without blocking. */
+    /** Asynchronous version of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
         return context.stageForProgram(CompletableFuture.runAsync(this::close, OwnThreads.CALLBACKS));
     }

@@ -11,15 +11,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Decides which one of several programs does something. When the leader ends or is cut off, the candidate that has
- * waited longest follows.
+ * Elects one of several programs as the leader. When the leader exits or is disconnected, the candidate that has waited
+ * longest succeeds it.
  */
 public final class Election {
     private final Context context;
     private final String name;
 
     /**
-     * A time as the leader.
+     * A period of leadership.
      *
      * @param fence larger than those of all earlier leaders; see {@link Held#fence}
      */
@@ -28,7 +28,7 @@ public final class Election {
     /**
      * The leader that others see.
      *
-     * @param candidate the text with which it has joined
+     * @param candidate the text with which it joined
      */
     public record Leader(String candidate, long fence) {}
 
@@ -38,18 +38,19 @@ public final class Election {
     }
 
     /**
-     * Takes part until the returned object is closed; does not block. The callbacks run on a thread of their own, and
-     * may block. When {@code elected} has returned and the leadership has ended, {@code lost} is called. If {@code
-     * elected} throws an exception, the leadership ends, and another candidate can be elected. This program is a
+     * Joins the election until the returned object is closed; does not block. The callbacks run on a dedicated thread,
+     * and may block. When {@code elected} has returned and the leadership has ended, {@code lost} is called. If
+     * {@code elected} throws an exception, the leadership ends, and another candidate can be elected. This program is a
      * candidate again after 0.2 s; repeated failures raise that to 6.4 s.
      *
-     * <p>If the leadership ends while {@code elected} still runs, its thread is interrupted. If it does not return at
-     * once, another thread calls {@code lost} beside it. {@code lost} is then called a second time when {@code elected}
-     * has returned, for work that it has begun in between. The program is a candidate again after that.
+     * <p>If the leadership ends while {@code elected} still runs, its thread is interrupted. If it does not return
+     * immediately, another thread calls {@code lost} concurrently. {@code lost} is then called a second time when
+     * {@code elected} has returned, to stop any work that it started in the meantime. The program is a candidate again
+     * after that.
      *
-     * @param candidate shown to all programs that ask who leads, for example how to reach this one; at most 8 KiB
-     * @param elected begins the work, or does it
-     * @param lost ends it, with the reason; called before any other program can be elected
+     * @param candidate shown to all programs that ask for the leader, for example how to reach this one; at most 8 KiB
+     * @param elected starts the work, or performs it
+     * @param lost stops the work, and receives the reason; called before any other program can be elected
      */
     public Candidacy join(String candidate, Consumer<Term> elected, Consumer<String> lost) {
         return Candidacy.start(
@@ -64,7 +65,7 @@ public final class Election {
         return asking().await();
     }
 
-    /** Does {@link #leader} without blocking. */
+    /** Asynchronous version of {@link #leader}. */
     public CompletionStage<Optional<Leader>> leaderAsync() {
         return asking().start();
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gives the events of a typed state machine to a handler, in order and at least once. For the client of a
- * set, one handler gets the events of all shards, in order within each.
+ * Delivers the events of a typed state machine to a handler, in order and at least once. For the client of a set, one
+ * handler gets the events of all shards, in order within each.
  *
  * <pre>{@code
  * EventReader reader = EventReader.start(queue, "pager", Dead.class, event -> pager.call(event.value()));
@@ -19,10 +19,10 @@ import java.util.concurrent.CompletionStage;
  * that grows from 0.1 to 30 seconds. After three failures, or when one call takes 30 seconds, the cluster raises the
  * alarm {@code reader-stuck}. No event is skipped, unless an operator confirms it.
  *
- * <p>Start it in each instance of a program. They hold an {@link Election}, so one is active. Another takes over at
- * once when that one is closed or has failed five times in a row, and after ten seconds when it dies. A handler is
- * interrupted when its instance loses contact with the cluster for as long. One that was paused may still finish an
- * event beside its successor.
+ * <p>Start it in each instance of a program. The instances hold an {@link Election}, so that only one is active.
+ * Another takes over immediately when that one is closed or has failed five times in a row, and after ten seconds when
+ * it dies. A handler is interrupted when its instance loses contact with the cluster for that long. A handler that was
+ * paused may still finish an event concurrently with its successor.
  */
 public final class EventReader implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -36,7 +36,9 @@ public final class EventReader implements AutoCloseable {
      */
     @FunctionalInterface
     public interface Handler<E> {
-        /** May block, and must return only when its work is done. So it must wait for a stage that it has begun. */
+        /**
+         * May block, and must return only when its work is done. It must therefore wait for any stage that it starts.
+         */
         void handle(Event<E> event) throws Exception;
     }
 
@@ -46,19 +48,19 @@ public final class EventReader implements AutoCloseable {
     }
 
     /**
-     * Begins to read after the events that the reader has confirmed; does not block. A new reader begins with the
+     * Starts reading after the events that the reader has confirmed; does not block. A new reader begins with the
      * oldest event that is kept.
      *
      * @param reader the name, as for {@link TypedClient#events(String, Class)}
      * @param type a record, or a sealed interface of all records that the state machine emits
-     * @throws IllegalArgumentException when the name or the type does not fit
+     * @throws IllegalArgumentException when the name or the type is invalid
      */
     public static <E> EventReader start(TypedClient machine, String reader, Class<E> type, Handler<E> handler) {
         return new EventReader(new HandlerLoop<>(machine, reader, type, Optional.empty(), handler));
     }
 
     /**
-     * Does the same for a handler that stores {@link Event#bookmark} in one transaction with its results, and so
+     * Starts a reader for a handler that stores {@link Event#bookmark} in one transaction with its results, and so
      * handles each event exactly once.
      *
      * @param stored returns the stored bookmark; null or "0" before the first. It is called whenever this instance
@@ -78,9 +80,9 @@ public final class EventReader implements AutoCloseable {
     /**
      * Completes when this reader or its connection was closed. It waits through outages and upgrades.
      *
-     * @return fails with a {@link io.balsa.client.RefusedException} when the reader cannot go on without skipping
-     *     events: it was removed, its bookmark is of another cluster, or it lacks the record of an event. The log has
-     *     that error too
+     * @return fails with a {@link io.balsa.client.RefusedException} when the reader cannot continue without skipping
+     *     events: it was removed, its bookmark is from another cluster, or it lacks the record of an event. The error
+     *     is also logged
      */
     public CompletionStage<Void> whenStopped() {
         return loop.stopped().minimalCompletionStage();
@@ -88,7 +90,7 @@ public final class EventReader implements AutoCloseable {
 
     /**
      * Lets another instance take over. A handler that is running has five seconds to finish, and is then interrupted.
-     * The cluster goes on keeping the events for this name, until {@link TypedClient#removeReader}.
+     * The cluster continues to keep the events for this name, until {@link TypedClient#removeReader}.
      */
     @Override
     public void close() {

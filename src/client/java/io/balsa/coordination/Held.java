@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  * A lock, or permits of a semaphore, that this program holds until it closes this object or loses its session.
  *
  * <p>A program that is paused for longer than the time to live believes for a moment that it still holds the lock,
- * while another one has it already. No lock service can prevent that, but a storage can: send {@link #fence} with each
- * write, and let the storage refuse a fence below the highest that it has seen.
+ * while another program has already acquired it. No lock service can prevent that, but the storage that it writes to
+ * can: send {@link #fence} with each write, and have the storage reject a fence below the highest that it has seen.
  */
 public final class Held implements AutoCloseable {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
@@ -37,22 +37,22 @@ public final class Held implements AutoCloseable {
         this.fence = fence;
     }
 
-    /** Returns a number that is larger than those of all earlier holders of this name. */
+    /** Returns the fencing token: a number that is larger than those of all earlier holders of this name. */
     public long fence() {
         return fence;
     }
 
-    /** Returns whether no other program can have got it yet. */
+    /** Returns whether this program is still certain to be the holder. */
     public boolean isHeld() {
         return !released.get() && claim.session().isAlive();
     }
 
     /**
-     * Calls a listener when the session is lost, before another program can get what was held, or at once if it is lost
-     * already. Does not call it after {@link #close}. When this program closes its {@link Coordination}, the listener
-     * is called too, and has up to five seconds before others can get what was held.
+     * Calls a listener when the session is lost, before another program can acquire the lock or permits, or immediately
+     * if it is already lost. Does not call it after {@link #close}. When this program closes its {@link Coordination},
+     * the listener is called too, and has up to five seconds before others can acquire them.
      *
-     * @param listener gets the reason, on a thread of its own, and may block. What it throws is logged
+     * @param listener gets the reason, on a dedicated thread, and may block. Exceptions that it throws are logged
      * @return this object
      */
     public Held onLost(Consumer<String> listener) {
@@ -70,15 +70,18 @@ public final class Held implements AutoCloseable {
     }
 
     /**
-     * Releases it, and waits for up to two seconds for the confirmation, also on an interrupted thread. Without one,
-     * the session goes on trying in the background. Does nothing when it was released or lost before.
+     * Releases the lock or permits, and waits up to two seconds for the confirmation, even on an interrupted thread.
+     * Without one, the session keeps retrying in the background. Does nothing if they were already released or lost.
      */
     @Override
     public void close() {
         Waits.uninterruptibly(release(), RELEASE_TIMEOUT);
     }
 
-    /** Releases it. The stage completes when the cluster has confirmed that or the session is lost, and never fails. */
+    /**
+     * Releases the lock or permits. The stage completes when the cluster has confirmed that or the session is lost, and
+     * never fails.
+     */
     public CompletionStage<Void> closeAsync() {
         return context.stageForProgram(release().handle((confirmed, lostMeanwhile) -> null));
     }

@@ -21,10 +21,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * A value that is stored as long as this program lives and reaches the cluster. It is stored again when an outage or a
- * pause has cost the session, and when anything else has removed it, until the program closes this object or its {@link
- * Coordination}. A value by which another program replaces it stays until the next loss of the session,
- * so give each process a key of its own. {@link #update} changes the value.
+ * A value that is stored as long as this program is running and can reach the cluster. It is stored again when an
+ * outage or a pause has ended the session, and when anything else has removed it, until the program closes this object
+ * or its {@link Coordination}. If another program overwrites it, the new value stays until the session is next lost, so
+ * give each process its own key. {@link #update} changes the value.
  */
 public final class Registration implements AutoCloseable {
     private static final Log LOG = new Log(Registration.class);
@@ -173,8 +173,9 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Stores another value. From now on it is this one that comes back after a loss, and that {@link #close} removes.
-     * Updates are stored in the order of their calls. If one fails, the value before it is stored again.
+     * Stores another value. From now on, this is the value that is restored after a session loss, and that
+     * {@link #close} removes. Updates are stored in the order of their calls. If one fails, the previous value is
+     * stored again.
      *
      * @throws IllegalStateException when this object or its {@link Coordination} is closed, or 100 updates are
      *     waiting
@@ -183,14 +184,14 @@ public final class Registration implements AutoCloseable {
         updating(value).await();
     }
 
-    /** Does {@link #update} without blocking. */
+    /** Asynchronous version of {@link #update}. */
     public CompletionStage<Void> updateAsync(String value) {
         return updating(value).start();
     }
 
     /**
-     * Removes the value, unless something other than {@link #update} has replaced it by a different one. Waits for up
-     * to two seconds for the confirmation, also on an interrupted thread. Without one, the session goes on trying in
+     * Removes the value, unless something other than {@link #update} has replaced it with a different one. Waits for up
+     * to two seconds for the confirmation, even on an interrupted thread. Without one, the session keeps retrying in
      * the background.
      */
     @Override
@@ -198,7 +199,7 @@ public final class Registration implements AutoCloseable {
         Waits.uninterruptibly(remove(), CLOSE_TIMEOUT);
     }
 
-    /** Does {@link #close} without blocking. The stage never fails. */
+    /** Asynchronous version of {@link #close}. The stage never fails. */
     public CompletionStage<Void> closeAsync() {
         return keys.context().stageForProgram(remove().handle((done, lostMeanwhile) -> null));
     }

@@ -4,7 +4,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import java.util.concurrent.CompletionStage;
 
-/** A number for the whole cluster. Each change is applied exactly once. */
+/** A cluster-wide counter. Each change is applied exactly once. */
 public final class SharedCounter {
     private final KeyClient keys;
     private final byte[] key;
@@ -15,7 +15,7 @@ public final class SharedCounter {
     }
 
     /**
-     * Returns the present value, 0 for a new counter.
+     * Returns the current value, 0 for a new counter.
      *
      * @throws NumberFormatException when a program has stored something else under this name
      */
@@ -23,7 +23,7 @@ public final class SharedCounter {
         return getting().await();
     }
 
-    /** Does {@link #get} without blocking. */
+    /** Asynchronous version of {@link #get}. */
     public CompletionStage<Long> getAsync() {
         return getting().start();
     }
@@ -31,13 +31,13 @@ public final class SharedCounter {
     /**
      * Adds to the value, and returns the sum.
      *
-     * @throws ArithmeticException when the sum does not fit into 64 bits; the value stays
+     * @throws ArithmeticException when the sum does not fit into 64 bits; the value is unchanged
      */
     public long add(long amount) {
         return adding(amount).await();
     }
 
-    /** Does {@link #add} without blocking. */
+    /** Asynchronous version of {@link #add}. */
     public CompletionStage<Long> addAsync(long amount) {
         return adding(amount).start();
     }
@@ -47,7 +47,7 @@ public final class SharedCounter {
         return add(1);
     }
 
-    /** Does {@link #increment} without blocking. */
+    /** Asynchronous version of {@link #increment}. */
     public CompletionStage<Long> incrementAsync() {
         return addAsync(1);
     }

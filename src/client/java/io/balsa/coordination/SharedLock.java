@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 
-/** A lock that one holder at a time can have in the cluster. The others get it in the order in which they asked. */
+/** A cluster-wide lock with at most one holder at a time. Waiters acquire it in the order in which they asked. */
 public final class SharedLock {
     private final SharedSemaphore onePermit;
     private final LockAdapter adapter;
@@ -19,10 +19,10 @@ public final class SharedLock {
     /**
      * Waits for the lock.
      *
-     * @param timeout how long to wait for the lock. The cluster has that time for its answer, but at least three
-     *     seconds or {@code raft.client.timeout}, whichever is shorter. If no session can be opened at the beginning,
-     *     the wait ends after {@code raft.client.timeout}. A later outage does not end it
-     * @throws TakenException when another owner certainly has it
+     * @param timeout how long to wait for the lock. The cluster has this long to answer, but at least the shorter of
+     *     three seconds and {@code raft.client.timeout}. If no session can be opened at the beginning, the wait ends
+     *     after {@code raft.client.timeout}. A later outage does not end it
+     * @throws TakenException when another owner is known to hold it
      * @throws UnavailableException when the cluster does not answer in time, or the thread is interrupted. The lock is
      *     not held then
      */
@@ -30,15 +30,15 @@ public final class SharedLock {
         return onePermit.acquire(1, timeout);
     }
 
-    /** Does {@link #acquire} without blocking. A program that cancels the stage leaves the queue. */
+    /** Asynchronous version of {@link #acquire}. Cancelling the stage leaves the queue. */
     public CompletionStage<Held> acquireAsync(Duration timeout) {
         return onePermit.acquireAsync(1, timeout);
     }
 
     /**
-     * Gets the lock if it is free.
+     * Acquires the lock if it is free.
      *
-     * @return empty when another owner certainly has it
+     * @return empty when another owner is known to hold it
      * @throws UnavailableException when the cluster does not answer within {@code raft.client.timeout}, or the thread
      *     is interrupted. The lock is not held then
      */
@@ -46,17 +46,17 @@ public final class SharedLock {
         return onePermit.tryAcquire(1);
     }
 
-    /** Does {@link #tryAcquire} without blocking. */
+    /** Asynchronous version of {@link #tryAcquire}. */
     public CompletionStage<Optional<Held>> tryAcquireAsync() {
         return onePermit.tryAcquireAsync(1);
     }
 
     /**
-     * Returns this lock for code that knows {@link Lock}. All objects of one name and one {@link Coordination} are one
-     * lock. Its owner is a thread, which may lock it several times. It has no conditions.
+     * Returns a view of this lock as a {@link Lock}. All views with the same name and {@link Coordination} are the same
+     * lock. It is owned by a thread, is reentrant, and does not support conditions.
      *
      * <ul>
-     *   <li>{@code lock} and {@code lockInterruptibly} wait through an outage of the cluster. {@code tryLock} answers
+     *   <li>{@code lock} and {@code lockInterruptibly} wait through an outage of the cluster. {@code tryLock} returns
      *       false when the cluster does not answer in time.
      *   <li>When the session of a holder is lost, each further lock and unlock of that thread throws an {@link
      *       IllegalMonitorStateException}, until it has called {@code unlock} as often as it had locked.
@@ -69,7 +69,7 @@ public final class SharedLock {
 
     /**
      * Returns the {@linkplain Held#fence fence} with which this thread has locked {@link #asLock}. After a loss it is
-     * still that of the lost grant, which a storage then refuses.
+     * still that of the lost grant, which the storage then rejects.
      *
      * @throws IllegalMonitorStateException when this thread has not locked it
      */

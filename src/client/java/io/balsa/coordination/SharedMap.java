@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A map of texts for the whole cluster. Reads see every write that was confirmed before them. */
+/** A cluster-wide map of strings. Reads see every write that was acknowledged before them. */
 public final class SharedMap {
     private final KeyClient keys;
     private final String prefix;
@@ -33,7 +33,7 @@ public final class SharedMap {
     }
 
     /**
-     * Returns this map for values of a type, which are stored as JSON.
+     * Returns a view of this map for values of a type, which are stored as JSON.
      *
      * @throws IllegalArgumentException when {@link Codecs#jackson()} cannot handle the type
      */
@@ -41,7 +41,7 @@ public final class SharedMap {
         return as(Codecs.jackson().<V>of(type, Codecs.Use.VALUE));
     }
 
-    /** Returns this map for the values of a codec, which must write text in UTF-8. */
+    /** Returns a view of this map for the values of a codec, which must write text in UTF-8. */
     public <V> TypedMap<V> as(Codec<V> codec) {
         return new TypedMap<>(this, Objects.requireNonNull(codec, "codec"));
     }
@@ -51,27 +51,30 @@ public final class SharedMap {
         return getting(key).await();
     }
 
-    /** Does {@link #get} without blocking. */
+    /** Asynchronous version of {@link #get}. */
     public CompletionStage<Optional<String>> getAsync(String key) {
         return getting(key).start();
     }
 
-    /** Returns all keys with their values, sorted. Pairs that change meanwhile may be old or new. */
+    /**
+     * Returns all keys with their values, sorted. An entry that changes during the call may have its old or its new
+     * value.
+     */
     public Map<String, String> entries() {
         return scanning().await();
     }
 
-    /** Does {@link #entries} without blocking. */
+    /** Asynchronous version of {@link #entries}. */
     public CompletionStage<Map<String, String>> entriesAsync() {
         return scanning().start();
     }
 
-    /** Stores a value that stays until it is replaced or removed, also if the one before it would have expired. */
+    /** Stores a value that stays until it is replaced or removed, even if the previous value would have expired. */
     public void put(String key, String value) {
         putting(key, value).await();
     }
 
-    /** Does {@link #put(String, String)} without blocking. */
+    /** Asynchronous version of {@link #put(String, String)}. */
     public CompletionStage<Void> putAsync(String key, String value) {
         return putting(key, value).start();
     }
@@ -79,20 +82,21 @@ public final class SharedMap {
     /**
      * Stores a value that is removed after some time, unless it is stored again.
      *
-     * @param timeToLive at least one millisecond. It stands still while the cluster has no leader
+     * @param timeToLive at least one millisecond. It does not elapse while the cluster has no leader
      */
     public void put(String key, String value, Duration timeToLive) {
         putting(key, value, timeToLive).await();
     }
 
-    /** Does {@link #put(String, String, Duration)} without blocking. */
+    /** Asynchronous version of {@link #put(String, String, Duration)}. */
     public CompletionStage<Void> putAsync(String key, String value, Duration timeToLive) {
         return putting(key, value, timeToLive).start();
     }
 
     /**
-     * Stores a value that is removed when this process ends, or is paused or cut off for longer than its time to live.
-     * {@link Coordination#onLost} and the log tell the program of that. A value of {@link #register} comes back.
+     * Stores a value that is removed when this process exits, or is paused or disconnected for longer than its time to
+     * live. {@link Coordination#onLost} and the log report that. To have the value restored afterwards, use
+     * {@link #register}.
      *
      * @throws io.balsa.client.SessionLostException when the session ends before the cluster answers. If the value was
      *     stored, it is removed
@@ -101,55 +105,56 @@ public final class SharedMap {
         puttingWhileAlive(key, value).await();
     }
 
-    /** Does {@link #putWhileAlive} without blocking. */
+    /** Asynchronous version of {@link #putWhileAlive}. */
     public CompletionStage<Void> putWhileAliveAsync(String key, String value) {
         return puttingWhileAlive(key, value).start();
     }
 
     /**
-     * Does {@link #putWhileAlive} now, and again whenever the session is lost or the key has no value, until the
-     * returned object is closed. If it fails, the value does not stay; an earlier one may have been replaced.
+     * Calls {@link #putWhileAlive} now, and again whenever the session is lost or the key has no value, until the
+     * returned object is closed. If it fails, the value is not kept; an earlier one may have been replaced.
      */
     public Registration register(String key, String value) {
         return Registration.of(keys, whileAlive(key, value)).await();
     }
 
-    /** Does {@link #register} without blocking. */
+    /** Asynchronous version of {@link #register}. */
     public CompletionStage<Registration> registerAsync(String key, String value) {
         return Registration.of(keys, whileAlive(key, value)).start();
     }
 
-    /** Stores a value that stays, if the key has none. Returns whether it was stored. */
+    /** Stores a value without expiry, if the key has none. Returns whether it was stored. */
     public boolean putIfAbsent(String key, String value) {
         return replacing(key, Optional.empty(), value).await();
     }
 
-    /** Does {@link #putIfAbsent} without blocking. */
+    /** Asynchronous version of {@link #putIfAbsent}. */
     public CompletionStage<Boolean> putIfAbsentAsync(String key, String value) {
         return replacing(key, Optional.empty(), value).start();
     }
 
     /**
-     * Replaces a value if it is as expected. Returns whether it was replaced.
+     * Replaces a value if it equals the expected one. Returns whether it was replaced.
      *
-     * <p>The new value <b>stays for ever</b>, also if the old one had a time to live or would have ended with its
-     * program. {@link #replaceKeepingExpiry(String, String, String)} keeps that.
+     * <p>The new value <b>never expires</b>, even if the old one had a time to live or would have ended with its
+     * program. {@link #replaceKeepingExpiry(String, String, String)} keeps the expiry.
      */
     public boolean replace(String key, String expected, String value) {
         return replacing(key, Optional.of(expected), value).await();
     }
 
-    /** Does {@link #replace} without blocking. */
+    /** Asynchronous version of {@link #replace}. */
     public CompletionStage<Boolean> replaceAsync(String key, String expected, String value) {
         return replacing(key, Optional.of(expected), value).start();
     }
 
     /**
-     * Replaces a value if it is as expected. The new value ends when the old one would have: at the same time, with the
-     * same program, or never. Returns whether it was replaced.
+     * Replaces a value if it equals the expected one. The new value expires when the old one would have: at the same
+     * time, with the same program, or never. Returns whether it was replaced.
      *
-     * <p>Change a value of {@link #register} with {@link Registration#update} instead. A registration does not know a
-     * value of this method: it does not remove it when it is closed, and stores the old one after a loss.
+     * <p>Change a value of {@link #register} with {@link Registration#update} instead. A registration is unaware of a
+     * value that this method stores: it does not remove that value on close, and restores the old one after a session
+     * loss.
      *
      * @throws io.balsa.client.RefusedException while a node of the cluster is older than version 1.1
      */
@@ -157,20 +162,20 @@ public final class SharedMap {
         return keepingExpiry(key, Optional.of(expected), value).await();
     }
 
-    /** Does {@link #replaceKeepingExpiry(String, String, String)} without blocking. */
+    /** Asynchronous version of {@link #replaceKeepingExpiry(String, String, String)}. */
     public CompletionStage<Boolean> replaceKeepingExpiryAsync(String key, String expected, String value) {
         return keepingExpiry(key, Optional.of(expected), value).start();
     }
 
     /**
-     * Does {@link #replaceKeepingExpiry(String, String, String)} whatever the present value is. Returns false, and
-     * stores nothing, if the key has none.
+     * Like {@link #replaceKeepingExpiry(String, String, String)}, but regardless of the current value. Returns false,
+     * and stores nothing, if the key has no value.
      */
     public boolean replaceKeepingExpiry(String key, String value) {
         return keepingExpiry(key, Optional.empty(), value).await();
     }
 
-    /** Does {@link #replaceKeepingExpiry(String, String)} without blocking. */
+    /** Asynchronous version of {@link #replaceKeepingExpiry(String, String)}. */
     public CompletionStage<Boolean> replaceKeepingExpiryAsync(String key, String value) {
         return keepingExpiry(key, Optional.empty(), value).start();
     }
@@ -180,36 +185,36 @@ public final class SharedMap {
         return removing(key).await();
     }
 
-    /** Does {@link #remove} without blocking. */
+    /** Asynchronous version of {@link #remove}. */
     public CompletionStage<Boolean> removeAsync(String key) {
         return removing(key).start();
     }
 
     /**
-     * Calls a listener with the present value of a key, if it has one, and then with each change, once and in order.
-     * The calling thread passes on the present value.
+     * Calls a listener with the current value of a key, if it has one, and then with each change, once and in order.
+     * The current value is delivered on the calling thread.
      *
-     * <p>The nodes remember the newest changes only. After a long interruption the listener gets the present value
-     * instead of the changes that led to it.
+     * <p>The nodes keep only recent changes. After a long interruption the listener gets the current value instead of
+     * the changes that led to it.
      *
-     * @param listener called on one thread at a time; what it throws is logged. Up to 32 listeners of a process run at
-     *     the same time
+     * @param listener called on one thread at a time; exceptions that it throws are logged. Up to 32 listeners of a
+     *     process run at the same time
      */
     public Watch watch(String key, Consumer<Change> listener) {
         return Watch.start(keys, range(key), listener);
     }
 
-    /** Does {@link #watch} without blocking. The stage completes when the listener has got the present value. */
+    /** Asynchronous version of {@link #watch}. The stage completes when the listener has received the current value. */
     public CompletionStage<Watch> watchAsync(String key, Consumer<Change> listener) {
         return Watch.startAsync(keys, range(key), listener);
     }
 
-    /** Does {@link #watch} for all keys of the map. */
+    /** Like {@link #watch}, but for all keys of the map. */
     public Watch watchAll(Consumer<Change> listener) {
         return Watch.start(keys, new Watch.Range(prefix, true, prefix.length()), listener);
     }
 
-    /** Does {@link #watchAll} without blocking. */
+    /** Asynchronous version of {@link #watchAll}. */
     public CompletionStage<Watch> watchAllAsync(Consumer<Change> listener) {
         return Watch.startAsync(keys, new Watch.Range(prefix, true, prefix.length()), listener);
     }

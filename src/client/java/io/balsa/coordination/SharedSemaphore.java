@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** A number of permits for the whole cluster. They are granted in the order in which they were asked for. */
+/** A cluster-wide semaphore. Its permits are granted in the order in which they were requested. */
 public final class SharedSemaphore {
     private final Context context;
     private final String name;
@@ -22,9 +22,9 @@ public final class SharedSemaphore {
      * Waits for some permits, as {@link SharedLock#acquire} does for a lock.
      *
      * @param permits from 1 to the number that the semaphore has
-     * @throws IllegalArgumentException when it is another number, or when other programs use the semaphore with another
-     *     number of permits
-     * @throws TakenException when other owners certainly have them
+     * @throws IllegalArgumentException when it is outside that range, or when other programs use the semaphore with
+     *     another number of permits
+     * @throws TakenException when other owners are known to hold them
      * @throws UnavailableException when the cluster does not answer in time, or the thread is interrupted. No permit is
      *     held then
      */
@@ -32,17 +32,17 @@ public final class SharedSemaphore {
         return acquiring(permits, timeout).await();
     }
 
-    /** Does {@link #acquire} without blocking. A program that cancels the stage leaves the queue. */
+    /** Asynchronous version of {@link #acquire}. Cancelling the stage leaves the queue. */
     public CompletionStage<Held> acquireAsync(int permits, Duration timeout) {
         return acquiring(permits, timeout).start();
     }
 
-    /** Gets some permits if they are free; see {@link SharedLock#tryAcquire}. */
+    /** Acquires permits if they are free; see {@link SharedLock#tryAcquire}. */
     public Optional<Held> tryAcquire(int permits) {
         return Acquisition.ifFree(context, wanted(permits)).await();
     }
 
-    /** Does {@link #tryAcquire} without blocking. */
+    /** Asynchronous version of {@link #tryAcquire}. */
     public CompletionStage<Optional<Held>> tryAcquireAsync(int permits) {
         return Acquisition.ifFree(context, wanted(permits)).start();
     }

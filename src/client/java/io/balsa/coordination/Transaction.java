@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Compares several keys and writes several, as one step: either all conditions hold and all writes are done, or nothing
- * is changed. Keys are those of the key-value store: {@code flags/beta} is the key {@code beta} of the map
+ * Compares several keys and writes several, atomically: either all conditions hold and all writes are applied, or
+ * nothing is changed. Keys are those of the key-value store: {@code flags/beta} is the key {@code beta} of the map
  * {@code flags}. A transaction has at most 1000 conditions and 1000 writes.
  */
 public final class Transaction {
@@ -35,7 +35,7 @@ public final class Transaction {
         return this;
     }
 
-    /** Stores a value that stays, also if the one before it would have expired. */
+    /** Stores a value without expiry, even if the previous value would have expired. */
     public Transaction put(String key, String value) {
         writes.add(new KvCommand.Put(KeyClient.bytes(key), KeyClient.bytes(value)));
         return this;
@@ -50,8 +50,8 @@ public final class Transaction {
 
     /**
      * Requires that a key has a value, and replaces it; see {@link SharedMap#replaceKeepingExpiry(String, String)}.
-     * Like every condition, this one is about the state before the transaction. If an earlier write of the transaction
-     * removes the key, it stays removed.
+     * Like every condition, this one applies to the state before the transaction. If an earlier write of the
+     * transaction removes the key, it stays removed.
      */
     public Transaction replaceKeepingExpiry(String key, String value) {
         writes.add(new KvCommand.PutKeepingExpiry(KeyClient.bytes(key), KeyClient.bytes(value)));
@@ -65,7 +65,7 @@ public final class Transaction {
     }
 
     /**
-     * Carries it out exactly once.
+     * Executes the transaction exactly once.
      *
      * @return whether all conditions held
      * @throws IllegalArgumentException when there are too many conditions or writes, or, in a set, when two keys
@@ -75,7 +75,7 @@ public final class Transaction {
         return committing().await();
     }
 
-    /** Does {@link #commit} without blocking. */
+    /** Asynchronous version of {@link #commit}. */
     public CompletionStage<Boolean> commitAsync() {
         return committing().start();
     }

@@ -20,12 +20,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A {@link SharedMap} whose values are records of the program; see {@link SharedMap#as(Class)}. Each method does what
- * the one of its name does there.
+ * A {@link SharedMap} whose values are records of the program; see {@link SharedMap#as(Class)}. Each method behaves
+ * like the method of the same name there.
  *
- * <p>A read fails with an {@link IllegalStateException} that names the key when a stored text is no such value. A watch
- * logs that exception in place of the change. A write throws an {@link IllegalArgumentException} when its value would
- * come back as another one.
+ * <p>A read fails with an {@link IllegalStateException} that names the key when a stored string cannot be decoded. A
+ * watch logs that exception instead of the change. A write throws an {@link IllegalArgumentException} when its value
+ * would decode to a different value.
  *
  * @param <V> the type of the values
  */
@@ -89,7 +89,7 @@ public final class TypedMap<V> {
         return texts.registerAsync(key, encode(value));
     }
 
-    /** Does {@link Registration#update} with a value of this map's type. */
+    /** Like {@link Registration#update}, but with a value of this map's type. */
     public void update(Registration registration, V value) {
         registration.update(encode(value));
     }
@@ -107,10 +107,10 @@ public final class TypedMap<V> {
     }
 
     /**
-     * Replaces a value if it is as expected. It reads the stored text first, because another program may have written
-     * the same value with other blanks or more fields.
+     * Replaces a value if it equals the expected one. It reads the stored text first, because another program may have
+     * written the same value with different whitespace or more fields.
      *
-     * <p>The new value <b>stays for ever</b>, also if the old one would have expired; see {@link SharedMap#replace}.
+     * <p>The new value <b>never expires</b>, even if the old one would have expired; see {@link SharedMap#replace}.
      */
     public boolean replace(String key, V expected, V value) {
         String text = encode(value);
@@ -122,7 +122,7 @@ public final class TypedMap<V> {
         return ifMeaningAsync(key, expected, found -> texts.replaceAsync(key, found, text));
     }
 
-    /** Does {@link #replace}, but the new value ends when the old one would have. */
+    /** Like {@link #replace}, but the new value expires when the old one would have. */
     public boolean replaceKeepingExpiry(String key, V expected, V value) {
         String text = encode(value);
         return ifMeaning(key, expected, found -> texts.replaceKeepingExpiry(key, found, text));

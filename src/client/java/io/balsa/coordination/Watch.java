@@ -20,8 +20,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * A listener to changes, until the program closes this object or its {@link Coordination}. It goes on after an outage
- * or a refusal, however long that lasts.
+ * A subscription to changes, which lasts until the program closes this object or its {@link Coordination}. It resumes
+ * after an outage or a refusal, however long that lasts.
  */
 public final class Watch implements AutoCloseable {
 
@@ -84,7 +84,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Ends the watch. Waits up to two seconds for a call of the listener that has begun, unless the listener calls
+     * Closes the watch. Waits up to two seconds for a running call of the listener, unless the listener itself calls
      * this.
      */
     @Override
@@ -92,7 +92,7 @@ public final class Watch implements AutoCloseable {
         Waits.uninterruptibly(end(), CLOSE_TIMEOUT);
     }
 
-    /** Does {@link #close} without blocking. */
+    /** Asynchronous version of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
         CompletableFuture<Void> returned = end().toCompletableFuture().thenRun(() -> {});
         return keys.context().stageForProgram(TimerThread.completeAfter(returned, null, CLOSE_TIMEOUT));

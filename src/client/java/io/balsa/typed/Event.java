@@ -12,12 +12,12 @@ import java.util.Optional;
 /**
  * An event that a handler has emitted, as a reader gets it.
  *
- * @param position counts the events of the machine, from 1 on. After a restore or a forced recovery it jumps above the
- *     positions of the lost history, as fences do, so that no position names two events. It stays below 2^53
- * @param index of the log's entry at which it was emitted. Several events may have the same
+ * @param position counts the events of the state machine, starting at 1. After a restore or a forced recovery it jumps
+ *     above the positions of the lost history, as fences do, so that no position names two events. It stays below 2^53
+ * @param index of the log entry at which it was emitted. Several events may have the same index
  * @param time the log time of that entry, in milliseconds
- * @param version of the machine that has emitted it
- * @param value the record that the handler has given to {@code thenEmit}
+ * @param version of the state machine that emitted it
+ * @param value the record that the handler passed to {@code thenEmit}
  * @param dateMillis for Balsa's own use; see {@link #date}
  * @param source for Balsa's own use; see {@link #bookmark}
  * @param shard the number of its shard, for the reader of a set; otherwise 0. Each shard has its own positions, indexes
@@ -54,9 +54,9 @@ public record Event<E>(
     }
 
     /**
-     * Returns the text that a reader stores to go on after this event, at most 32 characters of ASCII. For the reader
-     * of a set it covers all shards, and has up to 33 characters for each. Unlike the position, every other state
-     * machine, shard and cluster refuses it. It stays valid through a restore.
+     * Returns the string that a reader stores to resume after this event, at most 32 characters of ASCII. For the
+     * reader of a set it covers all shards, and has up to 33 characters for each. Unlike a position, it is refused by
+     * every other state machine, shard and cluster. It stays valid through a restore.
      */
     public String bookmark() {
         return bookmarks().toString();
@@ -91,7 +91,7 @@ public record Event<E>(
         return source;
     }
 
-    /** Leaves out the date and the source, so that an event equals one that a test has made without them. */
+    /** Ignores the date and the source, so that an event equals one that a test has created without them. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Event<?> event && compared().equals(event.compared());

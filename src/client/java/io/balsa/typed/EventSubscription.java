@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The events of a typed machine for one named reader, each once and in order, from {@link TypedClient#events}. It
+ * The events of a typed state machine for one named reader, each once and in order, from {@link TypedClient#events}. It
  * continues when leaders change or nodes fail. The events of a set are in order within each shard.
  *
- * <p>Prefer {@link io.balsa.coordination.EventReader}, because this class has two traps. {@link #next} goes on after
- * the events that it has returned, and a confirmation includes all earlier events. So a loop that catches an exception
- * and goes on loses events: close the subscription and subscribe again instead. And processes that read under one name
- * each get every event.
+ * <p>Prefer {@link io.balsa.coordination.EventReader}, because this class has two pitfalls. First, {@link #next}
+ * continues after the events that it has returned, and a confirmation includes all earlier events. So a loop that
+ * catches an exception and continues loses events: close the subscription and subscribe again instead. Second,
+ * processes that read under the same name each get every event.
  *
- * <p>The cluster keeps an event until all readers have confirmed it. So a reader that restarts gets the events again
- * that it has handled and not confirmed, with the same positions.
+ * <p>The cluster keeps an event until all readers have confirmed it. So a reader that restarts again gets the events
+ * that it has handled but not confirmed, with the same positions.
  *
  * @param <E> the type of the events
  */
@@ -31,15 +31,15 @@ public final class EventSubscription<E> implements AutoCloseable {
     }
 
     /**
-     * Returns the next events as soon as there are any, or an empty list when the wait is over. It waits through an
+     * Returns the next events as soon as there are any, or an empty list when the wait times out. It waits through an
      * outage, and may then take {@code raft.client.timeout} longer. If you stop waiting for the stage earlier, cancel
      * it: the next call then returns its events. Once a stage has completed normally, the cluster knows the reader.
      *
-     * @return fails with a {@link RefusedException} when the machine emits no events, the reader was removed, the
+     * @return fails with a {@link RefusedException} when the state machine emits no events, the reader was removed, the
      *     cluster does not have the reader's position, or the next event is not of this subscription's type. No event
      *     is ever skipped. Fails with an {@link UnavailableException} when the reader could not be added, which the
-     *     next call tries again, and when the subscription or its client is closed. For a set it also does so if
-     *     a shard does not answer at the end of the wait
+     *     next call retries, and when the subscription or its client is closed. For a set it also does so if a shard
+     *     does not answer at the end of the wait
      * @throws IllegalStateException when the stage of the last call is still waiting for events
      */
     public CompletionStage<List<Event<E>>> next(Duration wait) {
@@ -53,8 +53,8 @@ public final class EventSubscription<E> implements AutoCloseable {
     }
 
     /**
-     * Says that this reader needs no event up to a position any more. Call it as often as you like: one confirmation
-     * is under way at a time, and the next one has the newest position.
+     * Confirms that this reader no longer needs the events up to a position. Call it as often as you like: one
+     * confirmation is in flight at a time, and the next one has the newest position.
      *
      * @return completes when the cluster has stored it, and fails as a command does. You need not wait for it: after an
      *     outage it is sent again, until the subscription is closed
@@ -67,7 +67,10 @@ public final class EventSubscription<E> implements AutoCloseable {
         return confirm(Bookmarks.of(new Bookmark(position, Bookmark.NO_SOURCE)));
     }
 
-    /** Does {@link #confirm(long)} for an event and all that this subscription has returned before it, in any shard. */
+    /**
+     * Like {@link #confirm(long)}, but for an event and all events that this subscription has returned before it, in
+     * any shard.
+     */
     public CompletionStage<Void> confirm(Event<E> event) {
         return confirm(event.bookmarks());
     }
@@ -78,8 +81,8 @@ public final class EventSubscription<E> implements AutoCloseable {
     }
 
     /**
-     * Ends the subscription; a stage of {@link #next} that is waiting fails. A confirmation that has queued up is sent
-     * at once. The reader stays, and so do its events.
+     * Closes the subscription; a stage of {@link #next} that is waiting fails. A queued confirmation is sent
+     * immediately. The reader and its events are kept.
      */
     @Override
     public void close() {

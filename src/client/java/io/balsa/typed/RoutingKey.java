@@ -7,16 +7,16 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the component of a command or query that chooses its shard; see {@link TypedClient#ofSet}. Requests with equal
- * keys go to the same shard, whatever their records are. The client of a single group ignores it.
+ * Marks the component of a command or query that selects its shard; see {@link TypedClient#ofSet}. Requests with equal
+ * keys go to the same shard, regardless of their record type. The client of a single group ignores it.
  *
  * <pre>{@code
  * record Deposit(@RoutingKey String account, long cents) implements Command<Long> {}
  * }</pre>
  *
  * <p>The component is a {@code String}, {@code int}, {@code long}, {@code UUID} or enum. It may also be a record with
- * one component, or with a routing key of its own. The shard is that of {@link io.balsa.client.Shards#of} for the
- * key's text. Stored data stays where it is, so never move the annotation to another component.
+ * one component, or with its own routing key. The shard is that of {@link io.balsa.client.Shards#of} for the key's
+ * text. Stored data stays where it is, so never move the annotation to another component.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

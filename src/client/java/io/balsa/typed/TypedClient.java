@@ -32,11 +32,11 @@ import java.util.stream.IntStream;
 
 /**
  * The client of a {@link TypedMachine} or a {@link TypedDiskMachine}. It needs only the records of the commands and
- * queries, not the machine. Keep one for each machine: it frees the replies to stashed commands in batches.
+ * queries, not the state machine. Keep one for each state machine: it frees the replies to stashed commands in batches.
  *
- * <p>Its requests end as those of a {@link BalsaClient} do. A request that the running version of the machine cannot
- * read fails with a {@link RefusedException} that says why. A method throws an {@link IllegalArgumentException} when
- * the request cannot be encoded, or would reach its handler as another value.
+ * <p>Its requests complete as those of a {@link BalsaClient} do. A request that the running version of the state
+ * machine cannot read fails with a {@link RefusedException} that says why. A method throws an
+ * {@link IllegalArgumentException} when the request cannot be encoded, or would reach its handler as a different value.
  */
 public final class TypedClient {
     private final BalsaClient client;
@@ -80,21 +80,24 @@ public final class TypedClient {
         this.hasStrictWaits = hasStrictWaits;
     }
 
-    /** Asks the main machine of a node or connection, or the one that {@link BalsaClient#machine} has named. */
+    /**
+     * Creates a client for the main state machine of a node or connection, or for the one that
+     * {@link BalsaClient#machine} has selected.
+     */
     public static TypedClient of(BalsaClient client) {
         return of(client, Codecs.jackson());
     }
 
-    /** Does {@link #of(BalsaClient)} for a machine that has other codecs than the default. */
+    /** Like {@link #of(BalsaClient)}, but for a state machine that does not use the default codecs. */
     public static TypedClient of(BalsaClient client, Codecs codecs) {
         return new TypedClient(client, Optional.empty(), codecs);
     }
 
     /**
-     * Asks the state machine of a set of {@code raft.shards}. Each request goes to the shard of its {@link RoutingKey},
-     * and one without a key is an {@link IllegalArgumentException}, except in {@link #readAll}. Readers get the events
-     * of all shards. This method does not block: the first request finds the set, and fails as unavailable if the
-     * cluster has not placed it within {@code raft.client.timeout}.
+     * Creates a client for the state machine of a set of {@code raft.shards}. Each request goes to the shard of its
+     * {@link RoutingKey}, and one without a key causes an {@link IllegalArgumentException}, except in {@link #readAll}.
+     * Readers get the events of all shards. This method does not block: the first request finds the set, and fails with
+     * an {@code UnavailableException} if the cluster has not placed it within {@code raft.client.timeout}.
      *
      * @throws IllegalArgumentException when no set can have this name
      */
@@ -102,20 +105,20 @@ public final class TypedClient {
         return ofSet(cluster, set, Codecs.jackson());
     }
 
-    /** Does {@link #ofSet(BalsaClient, String)} for a state machine that has other codecs than the default. */
+    /** Like {@link #ofSet(BalsaClient, String)}, but for a state machine that does not use the default codecs. */
     public static TypedClient ofSet(BalsaClient cluster, String set, Codecs codecs) {
         return new TypedClient(cluster, Optional.of(set), codecs);
     }
 
     /**
-     * Returns a client of the same machine whose commands belong to a session. When this process dies, the machine
-     * learns of it after the session's time to live. A connection's own session ends only when the connection is
-     * closed, or after {@code raft.session.expire-after} without a command.
+     * Returns a client of the same state machine whose commands belong to a session. When this process dies, the state
+     * machine learns of it after the session's time to live. A connection's own session ends only when the connection
+     * is closed, or after {@code raft.session.expire-after} without a command.
      *
-     * <p>For a set, pass a session of the cluster. It follows the commands into their shards, with another id in each.
-     * When it is lost in one of them, it ends in all.
+     * <p>For a set, pass a session of the cluster. It follows the commands into their shards, with a different id in
+     * each. When it is lost in one of them, it ends in all.
      *
-     * @throws IllegalArgumentException when the session was opened in another group than that of this client
+     * @throws IllegalArgumentException when the session was opened in a group other than this client's
      */
     public TypedClient in(KeptSession session) {
         Objects.requireNonNull(session, "session").requireGroupOf(client);
@@ -124,17 +127,18 @@ public final class TypedClient {
 
     /**
      * Returns a client whose stashed commands fail with a {@link WaitCutShortException} when their wait ends early: the
-     * stash is full, for example, or the wait is longer than an hour. Any other client then gets the same reply as at
-     * the end of the wait. It needs format level 6.
+     * stash is full, for example, or the wait is longer than an hour. Other clients get the same reply as if the wait
+     * had timed out. It needs format level 6.
      */
     public TypedClient withStrictWaits() {
         return new TypedClient(this, session, true);
     }
 
     /**
-     * Commits and applies a command, exactly once, and returns its reply. If the machine stashes the command, the stage
-     * completes when the machine answers, at the latest after the wait that the handler has named. Cancel it to take
-     * the command from the stash; a reply that the machine has just given is then lost.
+     * Commits and applies a command, exactly once, and returns its reply. If the state machine stashes the command, the
+     * stage completes when the state machine answers, at the latest after the wait that the handler has specified.
+     * Cancel the stage to remove the command from the stash; a reply that the state machine has just given is then
+     * lost.
      */
     public <R> CompletionStage<R> submit(Command<R> command) {
         RequestFormat<Object, R> format = formatOf(command);
@@ -177,31 +181,34 @@ public final class TypedClient {
         return reason.isEmpty() ? applied : new Applied(applied.index(), CutShort.unmarked(applied.reply()));
     }
 
-    /** Queries the machine. The answer includes every command that was acknowledged before. */
+    /** Queries the state machine. The answer reflects every command that was acknowledged before the call. */
     public <R> CompletionStage<R> read(Query<R> query) {
         return ask(query, BalsaClient::read);
     }
 
-    /** Does {@link #read(Query)} with another guarantee. */
+    /** Like {@link #read(Query)}, but with the given consistency. */
     public <R> CompletionStage<R> read(Query<R> query, Consistency consistency) {
         return ask(query, (group, bytes) -> group.read(bytes, consistency));
     }
 
-    /** Does {@link #read(Query)} on any node whose state is at most so old; see {@link BalsaClient#read}. */
+    /**
+     * Like {@link #read(Query)}, but on any node whose state is no older than {@code maxAge}; see
+     * {@link BalsaClient#read}.
+     */
     public <R> CompletionStage<R> read(Query<R> query, Duration maxAge) {
         return ask(query, (group, bytes) -> group.read(bytes, maxAge));
     }
 
     /**
-     * Queries all shards of a set at once, and returns their answers in the order of the shards; or the one answer of a
-     * single group. It fails if any shard fails. Each answer includes every command that was acknowledged before, but
-     * together they are not one moment of the set.
+     * Queries all shards of a set in parallel, and returns their answers in shard order; for a single group, the list
+     * has one answer. It fails if any shard fails. Each answer reflects every command that was acknowledged before the
+     * call, but together they are not a consistent snapshot of the set.
      */
     public <R> CompletionStage<List<R>> readAll(Query<R> query) {
         return readAll(query, Consistency.LINEARIZABLE);
     }
 
-    /** Does {@link #readAll(Query)} with another guarantee. */
+    /** Like {@link #readAll(Query)}, but with the given consistency. */
     public <R> CompletionStage<List<R>> readAll(Query<R> query, Consistency consistency) {
         RequestFormat<Object, R> format = formatOf(query);
         byte[] bytes = format.encode(query);
@@ -213,10 +220,10 @@ public final class TypedClient {
     }
 
     /**
-     * Does {@link #read(Query)} as soon as the condition holds that the machine has given with {@code readyWhen}. It
-     * writes nothing to the log. A query without a condition is refused.
+     * Like {@link #read(Query)}, but waits until the query's {@code readyWhen} condition holds. It writes nothing to
+     * the log. A query without a condition is refused.
      *
-     * @param wait after it the query is answered although its condition does not hold
+     * @param wait how long to wait; after that, the query is answered even if its condition does not hold
      */
     public <R> CompletionStage<R> await(Query<R> query, Duration wait) {
         RequestFormat<Object, R> format = formatOf(query);
@@ -230,19 +237,19 @@ public final class TypedClient {
      * that is kept. From then on the cluster keeps all events for it, until it confirms them or is {@link #removeReader
      * removed}. Most programs use {@link io.balsa.coordination.EventReader} instead.
      *
-     * @param reader 1 to 63 letters, digits, points, hyphens and underscores, and the same at each start. A machine has
-     *     at most 100 readers
-     * @param type a record, or a sealed interface of all records that the machine emits
-     * @throws IllegalArgumentException when the name or the type does not fit
+     * @param reader 1 to 63 letters, digits, dots, hyphens and underscores, and the same at each start. A state machine
+     *     has at most 100 readers
+     * @param type a record, or a sealed interface of all records that the state machine emits
+     * @throws IllegalArgumentException when the name or the type is invalid
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type) {
         return subscriptions(reader, type).apply(Bookmarks.CONFIRMED);
     }
 
     /**
-     * Does {@link #events(String, Class, String)} with a bare position, which says nothing of its source. It is refused
-     * if the cluster does not know the reader, and it would skip events, unless it is the newest one from the last call
-     * of {@link #readers}.
+     * Like {@link #events(String, Class, String)}, but with a bare position, which does not identify its source. It is
+     * refused if the cluster does not know the reader and it would skip events, unless it is the newest one from the
+     * last call of {@link #readers}.
      *
      * @param after the position of the last event that it has handled; 0 before the first
      */
@@ -254,11 +261,11 @@ public final class TypedClient {
     }
 
     /**
-     * Does {@link #events(String, Class)} for a reader that stores its progress together with its results, and so
+     * Like {@link #events(String, Class)}, but for a reader that stores its progress together with its results, and so
      * handles each event exactly once. The events up to the bookmark count as confirmed.
      *
      * @param bookmark the {@link Event#bookmark} of the last event that it has handled; "0" before the first
-     * @throws IllegalArgumentException when it is not such a text
+     * @throws IllegalArgumentException when it is not a valid bookmark
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type, String bookmark) {
         return subscriptions(reader, type).apply(Bookmarks.parse(bookmark));
@@ -335,7 +342,7 @@ public final class TypedClient {
         return client instanceof MachineClient named ? Optional.of(named.name()) : Optional.empty();
     }
 
-    /** Returns the readers of the machine's events, and how far each is behind. For a set the numbers are sums. */
+    /** Returns the readers of the state machine's events, and the lag of each. For a set the numbers are sums. */
     public CompletionStage<Readers> readers() {
         return groups.send(all -> all.askAll(group -> group.readers().list()))
                 .thenApply(Readers::sumOf)
@@ -345,7 +352,7 @@ public final class TypedClient {
                 });
     }
 
-    /** Removes a reader, and the events that were kept only for it. Returns whether it has existed. */
+    /** Removes a reader, and the events that were kept only for it. Returns whether it existed. */
     public CompletionStage<Boolean> removeReader(String reader) {
         String name = new EffectRequest.RemoveReader(reader).reader();
         return groups.send(

@@ -3,9 +3,9 @@ package io.balsa.typed;
 import io.balsa.typed.protocol.CutShort;
 
 /**
- * A stashed command has got its reply for the end of the wait, although the wait was not over. Only a client
- * {@linkplain TypedClient#withStrictWaits with strict waits} fails so. The command was applied up to its stashing, and
- * never runs again.
+ * A stashed command received its timeout reply before its wait was over. Only a client
+ * {@linkplain TypedClient#withStrictWaits with strict waits} gets this exception. The command was applied up to the
+ * point where it was stashed, and never runs again.
  */
 public final class WaitCutShortException extends RuntimeException {
     private final CutShort reason;

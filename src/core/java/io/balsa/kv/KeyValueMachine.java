@@ -29,17 +29,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The state machine of a node that is given no other: a key-value store. Keys and values are byte arrays, and keys are
- * sorted as unsigned bytes. A value may expire, and clients may wait for the changes of a key.
+ * The default state machine: a key-value store. Keys and values are byte arrays, and keys are sorted as unsigned bytes.
+ * A value may expire, and clients may wait for the changes of a key.
  *
  * <p>It applies {@link KvCommand}s, answers {@link KvQuery}s, and replies to both with a {@link KvReply}. Invalid bytes
  * get a reply too, and the same one on every server. {@code raft.max-command-size} limits the size of values.
  *
- * <p>A node has the pairs on the heap, or on disk if {@code raft.store.key-values} says so. Clients and the other
+ * <p>A node keeps the pairs on the heap, or on disk if {@code raft.store.key-values} says so. Clients and the other
  * members see no difference.
  *
  * <p>Below {@link FormatLevel#THIRD}, replies and snapshots are those of older versions, because all servers must have
- * the same ones. These versions do not know values that expire, transactions, and queries for changes.
+ * the same ones. These versions do not support values that expire, transactions, and queries for changes.
  */
 public final class KeyValueMachine
         implements StateMachine,
@@ -90,7 +90,7 @@ public final class KeyValueMachine
         queryTime = logTime;
     }
 
-    /** Applies a command without a session at log time 0. For programs that use a machine without a log. */
+    /** Applies a command without a session at log time 0. For programs that use a state machine without a log. */
     @Override
     public byte[] apply(long index, byte[] bytes) {
         return apply(new Origin(index, 0, 0), bytes);
@@ -272,7 +272,10 @@ public final class KeyValueMachine
         return pace -> tables.compute(pace) + lastChange;
     }
 
-    /** Returns a hash of the content. Machines with the same content have the same hash; others almost never do. */
+    /**
+     * Returns a hash of the content. Machines with the same content have the same hash; those with different content
+     * almost never do.
+     */
     public long stateHash() {
         StateHash hash = new StateHash();
         try {

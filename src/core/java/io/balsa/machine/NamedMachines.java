@@ -19,11 +19,11 @@ import java.util.function.Consumer;
  * raft.machine("stock").submit(parcel);
  * }</pre>
  *
- * <p>All nodes must have the same machines under the same names. Add a new one on all nodes before the first command is
- * sent to it. A node can't restore the snapshot of another one that has more machines: it ends with an error until it
- * is started with all of them. So a machine can't be left out later, even if it was never used.
+ * <p>All nodes must have the same state machines under the same names. Add a new one on all nodes before the first
+ * command is sent to it. A node cannot restore the snapshot of another one that has more state machines: it exits with
+ * an error until it is started with all of them. So a state machine cannot be removed later, even if it was never used.
  *
- * <p>Commands wait while a snapshot is written, unless all machines are {@link Freezable}.
+ * <p>Commands wait while a snapshot is written, unless all state machines are {@link Freezable}.
  */
 public class NamedMachines implements SessionMachine, Watchable, HostAware {
     private final HostedMachines members;
@@ -50,19 +50,19 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
     }
 
     /**
-     * Creates a group with one machine, which gets all commands without a name.
+     * Creates a group with one state machine, which gets all commands without a name.
      *
-     * @return the machine itself if it is a group already
+     * @return the state machine itself if it is already a group
      */
     public static NamedMachines of(StateMachine main) {
         return HostedMachine.as(main, NamedMachines.class).orElseGet(() -> create(HostedMachines.of(main)));
     }
 
     /**
-     * Returns the same group with one more machine. The main machine may also get a name.
+     * Returns the same group with one more state machine. The main state machine may also get a name.
      *
-     * @param name 1 to 63 lower case letters, digits, points and hyphens
-     * @throws IllegalArgumentException when the name is taken, or is no such name
+     * @param name 1 to 63 lowercase letters, digits, dots and hyphens
+     * @throws IllegalArgumentException when the name is taken, or is invalid
      */
     public NamedMachines with(String name, StateMachine machine) {
         return create(members.with(name, machine));
@@ -78,7 +78,7 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
         return members;
     }
 
-    /** Returns the machine for commands without a name. */
+    /** Returns the state machine for commands without a name. */
     public StateMachine main() {
         return members.main().code();
     }
@@ -161,8 +161,8 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
     }
 
     /**
-     * Writes the state of the main machine alone below {@link FormatLevel#THIRD}, because older versions know no other.
-     * The other machines have no state then.
+     * Writes the state of the main state machine alone below {@link FormatLevel#THIRD}, because older versions support
+     * no other. The other state machines have no state then.
      */
     @Override
     public void snapshot(OutputStream out) throws IOException {

@@ -10,7 +10,7 @@ import java.io.OutputStream;
  *
  * <p>It must be deterministic: it must not use a clock, random numbers, files, or the order of a hash table, which may
  * differ between processes. All methods run on one thread. They may keep the arrays they receive and return arrays they
- * keep, as long as those are never changed. No command sees an interrupt that an earlier call has left on the thread.
+ * keep, as long as those are never changed. The thread's interrupt status is cleared before each command.
  *
  * <p>An answer to a client in another process must fit into one message: {@code maximum-large-frame-size} of Artery, 4
  * MiB by default, less 16 KiB. A query with a larger answer is refused. A command cannot be refused for that reason,
@@ -18,8 +18,8 @@ import java.io.OutputStream;
  * the leader's process have no such limit, but do not rely on that, because any server may become leader. All servers
  * keep the reply to a command of a session in memory and in their snapshots until the client has received it.
  *
- * <p>A machine whose state can be copied cheaply should also implement {@link Freezable}. The members compare their
- * snapshots at intervals, or their digests if the machine is {@link Digestible}.
+ * <p>A state machine whose state can be copied cheaply should also implement {@link Freezable}. The members compare
+ * their snapshots at intervals, or their digests if the state machine is {@link Digestible}.
  */
 public interface StateMachine {
 
@@ -27,7 +27,7 @@ public interface StateMachine {
      * Applies one committed command. To refuse a command, return a reply that says so. An exception means that this
      * copy of the state can no longer be trusted, and stops the node.
      *
-     * @param index index of the command in the log, from 1 on; increases with every call, but may skip numbers
+     * @param index index of the command in the log, starting at 1; increases with every call, but may skip numbers
      * @return the reply for the client, never null
      */
     byte[] apply(long index, byte[] command);
@@ -42,16 +42,17 @@ public interface StateMachine {
 
     /**
      * Writes the whole state. The same state must produce the same bytes on every server. Commands wait until this
-     * returns, unless the machine is {@link Freezable}.
+     * returns, unless the state machine is {@link Freezable}.
      *
      * @throws IOException when {@code out} fails
      */
     void snapshot(OutputStream out) throws IOException;
 
     /**
-     * Replaces the whole state by one that {@link #snapshot} has written. Must read exactly those bytes.
+     * Replaces the whole state with one that {@link #snapshot} has written. Must read exactly those bytes.
      *
-     * @throws IOException when {@code in} fails, or when the bytes are not such a state; the old state must then remain
+     * @throws IOException when {@code in} fails, or when the bytes are not a valid snapshot; the old state must then
+     *     remain
      */
     void restore(InputStream in) throws IOException;
 }

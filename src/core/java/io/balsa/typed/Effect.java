@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * What a handler does: the next state, if it changes, the reply, and what follows from it. All of it happens at one
+ * The result of a handler: the next state, if it changes, the reply, and any further actions. All of it happens at one
  * entry of the log, on every replica. An effect is immutable: each method returns a new one.
  *
  * <pre>{@code
@@ -24,8 +24,8 @@ import java.util.function.UnaryOperator;
  *         .thenReply(job);
  * }</pre>
  *
- * <p>To go on from a state that stays, begin with {@code Effect.persist(state)}, which costs nothing. The handlers of a
- * machine on disk write to their store, and begin with {@link #none} or {@link #reply}.
+ * <p>To add actions without changing the state, begin with {@code Effect.persist(state)}, which costs nothing. The
+ * handlers of a state machine on disk write to their store, and begin with {@link #none} or {@link #reply}.
  *
  * @param <S> the type of the state
  * @param <R> the type of the reply
@@ -58,7 +58,7 @@ public final class Effect<S, R> {
         return new Effect<>(Optional.of(Objects.requireNonNull(state, "state")), null, null);
     }
 
-    /** Replies, and leaves the state as it is. */
+    /** Replies, and leaves the state unchanged. */
     public static <S, R> Effect<S, R> reply(R reply) {
         return new Effect<>(Optional.empty(), reply, null);
     }
@@ -68,7 +68,7 @@ public final class Effect<S, R> {
         return reply(null);
     }
 
-    /** Does {@link #thenStash}, and leaves the state as it is. */
+    /** Like {@link #thenStash}, but leaves the state unchanged. */
     public static <S, R> Effect<S, R> stash(String key, Duration wait, R otherwise) {
         return Effect.<S>none().thenStash(key, wait, otherwise);
     }
@@ -80,10 +80,11 @@ public final class Effect<S, R> {
 
     /**
      * Starts a timer, and replaces the one that has this key. It fires once, before the first entry whose log time is
-     * so much later. Log time stands still while there is no leader, so a timer is never early, and may be late.
+     * at least {@code delay} later. Log time does not advance while there is no leader, so a timer is never early, and
+     * may be late.
      *
-     * <p>At most 10,000 timers fire at one entry, and the others at the next ones. All timers wait while the state is a
-     * tenth beyond its quota, if the machine keeps more than 1 MiB of events.
+     * <p>At most 10,000 timers fire at one entry, and the others at the next ones. All timers wait while the state
+     * exceeds its quota by a tenth, if the state machine keeps more than 1 MiB of events.
      *
      * @param timer a record that has a handler; see {@link Handlers#onTimer(Class, java.util.function.BiFunction)}
      * @param delay less than a millisecond counts as one
@@ -97,10 +98,10 @@ public final class Effect<S, R> {
 
     /**
      * Starts a timer for a date, and replaces the one that has this key. It fires once, before the first entry whose
-     * {@linkplain Handlers.WithDate date} has reached that one. After an outage that it has fallen into, it fires
-     * before any new command. The limits of {@link #thenStartTimer(String, Object, Duration)} apply.
+     * {@linkplain Handlers.WithDate date} has reached the given date. If that date passes during an outage, the timer
+     * fires before any new command. The limits of {@link #thenStartTimer(String, Object, Duration)} apply.
      *
-     * @param date one that has passed stands for a delay of a millisecond
+     * @param date a date in the past means a delay of a millisecond
      */
     public Effect<S, R> thenStartTimer(String key, Object timer, Instant date) {
         long seconds = Math.max(0, Math.min(date.getEpochSecond(), DateStamp.LAST_DATE / 1000));
@@ -124,19 +125,20 @@ public final class Effect<S, R> {
     }
 
     /**
-     * Lets the command wait for its reply, in the queue of a key. After {@link #thenUnstash} its handler runs again,
-     * with the index and session that the command had and with the present log time. If the handler stashes it again,
-     * it keeps its place and the end of its first wait.
+     * Stashes the command in the queue of a key, and defers its reply. After {@link #thenUnstash} its handler runs
+     * again, with the index and session that the command had and with the current log time. If the handler stashes it
+     * again, it keeps its place and its original deadline.
      *
-     * <p>A command whose client has cancelled it, or whose session has ended, never runs again. The wait of a
-     * client that was killed or cut off ends about ten seconds later.
+     * <p>A command whose client has cancelled it, or whose session has ended, never runs again. The wait of a client
+     * that was killed or disconnected ends about ten seconds later.
      *
-     * <p>A machine stashes at most 10,000 commands, and none while 16 MiB of its replies to such commands are kept. A
-     * further one gets {@code otherwise} at once. A reply is kept until its client has released it, or for a minute.
-     * {@link TypedClient#withStrictWaits} tells a wait that was cut short from one that has run out.
+     * <p>A state machine stashes at most 10,000 commands, and none while 16 MiB of its replies to such commands are
+     * kept. Any further command gets {@code otherwise} immediately. A reply is kept until its client has released it,
+     * or for a minute. {@link TypedClient#withStrictWaits} distinguishes a wait that was cut short from one that has
+     * timed out.
      *
      * @param wait at most an hour; with less than a millisecond the command does not wait
-     * @param otherwise the reply when the wait is over
+     * @param otherwise the reply when the wait times out
      */
     public <T> Effect<S, T> thenStash(String key, Duration wait, T otherwise) {
         return then(new Action.StashCommand(Objects.requireNonNull(key, "key"), millis(wait)))
@@ -144,10 +146,10 @@ public final class Effect<S, R> {
     }
 
     /**
-     * Runs the commands again that are stashed under this key, the oldest first, until one is stashed there again. They
-     * run at this entry, after the rest of this effect. So one new job goes to one waiting worker, however many wait.
+     * Reruns the commands that are stashed under this key, oldest first, until one is stashed there again. They run at
+     * this entry, after the rest of this effect. So one new job goes to one waiting worker, however many wait.
      *
-     * <p>A command that stays stashed can unstash only once for each command or timer, so that this always ends.
+     * <p>A command that stays stashed can unstash only once for each command or timer, which guarantees termination.
      */
     public Effect<S, R> thenUnstash(String key) {
         return then(new Action.Unstash(Objects.requireNonNull(key, "key")));
@@ -174,7 +176,7 @@ public final class Effect<S, R> {
         return Math.min(TimeUnit.MILLISECONDS.convert(time), LONGEST_MILLIS);
     }
 
-    /** Returns the next state; empty when the state stays as it is. */
+    /** Returns the next state; empty when the state is unchanged. */
     public Optional<S> nextState() {
         return state;
     }

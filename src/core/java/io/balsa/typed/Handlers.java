@@ -12,11 +12,11 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * What one version of a {@link TypedMachine} does with each of its commands, queries and timers. Each method returns
- * a new object. If a record is part of a sealed interface, all commands and queries of that interface need a handler.
+ * The handlers for the commands, queries and timers of one version of a {@link TypedMachine}. Each method returns a new
+ * object. If a record is part of a sealed interface, all commands and queries of that interface need a handler.
  *
  * <p>A handler must be deterministic, must not change the state that it gets, and must not throw: an exception in the
- * handler of a command or timer stops every node. To turn a command down, reply so.
+ * handler of a command or timer stops every node. To reject a command, return a reply that says so.
  *
  * @param <S> the type of the state
  */
@@ -28,7 +28,7 @@ public final class Handlers<S> {
     /** The handler of a command that needs the index, the log time or the session of its entry. */
     @FunctionalInterface
     public interface WithOrigin<S, C, R> {
-        /** Returns what the command does. */
+        /** Returns the effect of the command. */
         Effect<? extends S, ? extends R> apply(S state, C command, Origin origin);
     }
 
@@ -38,7 +38,7 @@ public final class Handlers<S> {
      */
     @FunctionalInterface
     public interface WithDate<S, C, R> {
-        /** Returns what the command or timer does. */
+        /** Returns the effect of the command or timer. */
         Effect<? extends S, ? extends R> apply(S state, C command, Origin origin, Instant date);
     }
 
@@ -49,7 +49,7 @@ public final class Handlers<S> {
         E apply(S state, Origin origin, Instant date);
     }
 
-    /** The machine that runs the versions before this one, and the way from its state to the next. */
+    /** The state machine that runs the versions before this one, and the way from its state to the next. */
     record Predecessor<P, S>(TypedMachine<P> machine, Function<? super P, ? extends S> migration) {
         S migrated() {
             return Objects.requireNonNull(migration.apply(machine.state()), "the migration has returned null");
@@ -72,20 +72,20 @@ public final class Handlers<S> {
     /**
      * Adds the handler of a command, or replaces it.
      *
-     * @param type a record, or a sealed interface of records. The log has the simple name of each record
-     * @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type
+     * @param type a record, or a sealed interface of records. The log stores the simple name of each record
+     * @throws IllegalArgumentException when two records have the same name, or the codecs cannot handle a type
      */
     public <R, C extends Command<R>> Handlers<S> onCommand(
             Class<C> type, BiFunction<S, C, Effect<? extends S, ? extends R>> handler) {
         return with(type, (S state, C command, Origin origin, long date) -> handler.apply(state, command));
     }
 
-    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the index, log time or session. */
+    /** Like {@link #onCommand(Class, BiFunction)}, but for a handler that needs the index, log time or session. */
     public <R, C extends Command<R>> Handlers<S> onCommand(Class<C> type, WithOrigin<S, C, R> handler) {
         return with(type, Handler.of(handler));
     }
 
-    /** Does {@link #onCommand(Class, BiFunction)} for a handler that needs the date. */
+    /** Like {@link #onCommand(Class, BiFunction)}, but for a handler that needs the date. */
     public <R, C extends Command<R>> Handlers<S> onCommand(Class<C> type, WithDate<S, C, R> handler) {
         return with(tables.readingDate()).with(type, Handler.dated(handler));
     }
@@ -96,10 +96,10 @@ public final class Handlers<S> {
     }
 
     /**
-     * Says what a query waits for when a client sends it with {@link TypedClient#await}. It changes nothing that the
-     * replicas keep, so it needs no new version.
+     * Sets the condition that a query waits for when a client sends it with {@link TypedClient#await}. It changes
+     * nothing that the replicas keep, so it needs no new version.
      *
-     * @param condition is tested for each waiting query after the state has changed, so it must be quick
+     * @param condition is tested for each waiting query after the state has changed, so it must be fast
      */
     public <Q extends Query<?>> Handlers<S> readyWhen(Class<Q> type, BiPredicate<S, Q> condition) {
         return with(tables.with(tables.effects().withCondition(type, condition)));
@@ -109,23 +109,23 @@ public final class Handlers<S> {
      * Adds the handler of a timer, or replaces it; see {@link Effect#thenStartTimer}.
      *
      * @param type a record, or a sealed interface of records
-     * @throws IllegalArgumentException when two records have one name, or the codecs cannot handle a type
+     * @throws IllegalArgumentException when two records have the same name, or the codecs cannot handle a type
      */
     public <T> Handlers<S> onTimer(Class<T> type, BiFunction<S, T, Effect<? extends S, ?>> handler) {
         return onTimer(type, (S state, T timer, Origin origin) -> handler.apply(state, timer));
     }
 
     /**
-     * Does {@link #onTimer(Class, BiFunction)} for a handler that needs the time. The origin has no session, and the
-     * index of the entry at which the timer fires, which other timers and a command may have too.
+     * Like {@link #onTimer(Class, BiFunction)}, but for a handler that needs the time. The origin has no session, and
+     * the index of the entry at which the timer fires, which other timers and a command may have too.
      */
     public <T> Handlers<S> onTimer(Class<T> type, WithOrigin<S, T, Object> handler) {
         return with(tables.with(tables.effects().withTimer(type, Handler.of(handler))));
     }
 
     /**
-     * Does {@link #onTimer(Class, WithOrigin)} for a handler that needs the date. After an outage it is not the
-     * timer's.
+     * Like {@link #onTimer(Class, WithOrigin)}, but for a handler that needs the date. After an outage that date may be
+     * later than the timer's.
      */
     public <T> Handlers<S> onTimer(Class<T> type, WithDate<S, T, Object> handler) {
         return with(tables.with(tables.effects().withTimer(type, Handler.dated(handler)))
@@ -133,21 +133,21 @@ public final class Handlers<S> {
     }
 
     /**
-     * Adds the handler for the end of a session: its client has closed it, or was silent for its time to live, or the
-     * cluster was restored. It runs once for each session that has sent one of these commands. Such a session counts as
-     * one that holds something, so it is not removed to make room for others.
+     * Adds the handler for the end of a session, which occurs when its client has closed it, or was silent for its time
+     * to live, or the cluster was restored. It runs once for each session that has sent one of these commands. Such a
+     * session counts as holding a resource, so it is not evicted to make room for others.
      *
      * @param after a command, or an interface of commands
      * @param handler gets the session as {@code origin.session()}. That number is a secret of its client, so keep it
      *     out of replies and events
-     * @throws IllegalArgumentException when there is such a handler already
+     * @throws IllegalArgumentException when such a handler already exists
      */
     public Handlers<S> onSessionEnded(Class<?> after, BiFunction<S, Origin, Effect<? extends S, ?>> handler) {
         return with(tables.with(
                 tables.effects().withSessionEnd(after, (state, none, origin, date) -> handler.apply(state, origin))));
     }
 
-    /** Does {@link #onSessionEnded(Class, BiFunction)} for a handler that needs the date. */
+    /** Like {@link #onSessionEnded(Class, BiFunction)}, but for a handler that needs the date. */
     public Handlers<S> onSessionEnded(Class<?> after, SessionEndWithDate<S, Effect<? extends S, ?>> handler) {
         Handler<S, Void, Object> dated =
                 Handler.dated((state, none, origin, date) -> handler.apply(state, origin, date));
@@ -159,7 +159,7 @@ public final class Handlers<S> {
      * that keeps its name in the next version may only get new fields that are {@code Optional}.
      *
      * @param type a record, or a sealed interface of records. An event has the simple name of its record
-     * @throws IllegalArgumentException when it was called before, two records have one name, or the codecs cannot
+     * @throws IllegalArgumentException when it was called before, two records have the same name, or the codecs cannot
      *     handle a type
      */
     public Handlers<S> emits(Class<?> type) {
@@ -167,9 +167,9 @@ public final class Handlers<S> {
     }
 
     /**
-     * Replaces the record of the timers that run at the upgrade to this version. They keep their keys and times. Each
-     * timer of the version before needs this, or a handler. It also applies to the timers that inherited handlers
-     * start.
+     * Replaces the record of the timers that are pending at the upgrade to this version. They keep their keys and
+     * times. Each timer of the previous version needs this, or a handler. It also applies to the timers that inherited
+     * handlers start.
      *
      * @param migration returns a timer of this version, deterministically
      */
@@ -181,7 +181,7 @@ public final class Handlers<S> {
      * Replaces an event that the inherited handlers of a {@link NextVersion} emit, usually to fill a new field. Without
      * this, such a field is empty. Events from before the upgrade stay as they are.
      *
-     * @param type an event of the version before
+     * @param type an event of the previous version
      * @param to the event of this version, which this call declares
      * @param mapping gets the state after the handler, and must be deterministic
      */
@@ -193,8 +193,9 @@ public final class Handlers<S> {
      * Makes the state count towards {@code raft.quota}; see {@link io.balsa.machine.Sized}. Both functions are part of
      * this version, and must be as deterministic as a handler.
      *
-     * @param usedBytes an upper estimate of the state's heap. It is called before each command, so it must be quick
-     * @param mayGrow whether a command is refused while the state is full; false for those that free something
+     * @param usedBytes an upper estimate of the state's heap usage. It is called before each command, so it must be
+     *     fast
+     * @param mayGrow whether a command is refused while the state is full; false for those that free space
      */
     public Handlers<S> sized(ToLongFunction<? super S> usedBytes, Predicate<? super Command<?>> mayGrow) {
         Size<S> given = new Size<>(Objects.requireNonNull(usedBytes), Objects.requireNonNull(mayGrow), true);
@@ -202,12 +203,13 @@ public final class Handlers<S> {
     }
 
     /**
-     * Makes these handlers the version after that of another machine. That machine runs the earlier versions, until
-     * all members of the cluster support this one. Nothing is inherited; for that, extend {@link NextVersion}.
+     * Makes these handlers the version after that of another state machine. That state machine runs the earlier
+     * versions, until all members of the cluster support this one. Nothing is inherited; for that, extend
+     * {@link NextVersion}.
      *
-     * @param previous a new object of the class that the cluster runs now, unchanged
-     * @param migration makes the state of this version from that of the previous one, deterministically. From the
-     *     previous empty state it must make the empty state of this version
+     * @param previous a new instance of the class that the cluster runs now, unchanged
+     * @param migration derives the state of this version from that of the previous one, deterministically. From the
+     *     previous empty state it must derive the empty state of this version
      */
     public <P> Handlers<S> after(TypedMachine<P> previous, Function<? super P, ? extends S> migration) {
         Predecessor<P, S> before = new Predecessor<>(previous, Objects.requireNonNull(migration, "migration"));
@@ -215,10 +217,10 @@ public final class Handlers<S> {
     }
 
     /**
-     * Gives these handlers their version without the code of the earlier ones. Use it in place of {@link #after} once
-     * the log of every node begins after the upgrade.
+     * Sets the version of these handlers, without the code of the earlier versions. Use it instead of {@link #after}
+     * once the log of every node begins after the upgrade.
      *
-     * @throws IllegalArgumentException when it is less than 1, or {@link #after} has given the version
+     * @throws IllegalArgumentException when it is less than 1, or {@link #after} has set the version
      */
     public Handlers<S> version(int number) {
         return with(tables.with(requests().withVersion(number, predecessor.isPresent())));

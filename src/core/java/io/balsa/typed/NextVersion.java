@@ -7,11 +7,11 @@ import java.util.function.UnaryOperator;
 
 /**
  * A version of a {@link TypedMachine} that states only what has changed. It inherits the handlers, timers, events,
- * conditions, size and codecs of the version before. What its own {@link #handlers} declare is added, and replaces an
+ * conditions, size and codecs of the previous version. What its own {@link #handlers} declare is added, and replaces an
  * inherited declaration whose record has the same simple name.
  *
- * <p>The inherited handlers work on the old state. So the new state has the same type, or contains the old one.
- * If it cannot, see {@link Handlers#after}.
+ * <p>The inherited handlers work on the old state. The new state must therefore have the same type, or contain the old
+ * one. If it cannot, see {@link Handlers#after}.
  *
  * @param <S> the type of the state
  */
@@ -19,18 +19,18 @@ public abstract class NextVersion<S> extends TypedMachine<S> {
     private final Handlers.Predecessor<?, S> predecessor;
     private final UnaryOperator<Handlers<S>> inheritance;
 
-    /** Follows a version whose state stays as it is. */
+    /** Succeeds a version, and keeps its state unchanged. */
     protected NextVersion(TypedMachine<S> previous) {
         this(previous, same -> same, same -> same, (state, next) -> next);
     }
 
     /**
-     * Follows a version, and migrates its state.
+     * Succeeds a version, and migrates its state.
      *
-     * @param previous a new object of the class that the cluster runs now, unchanged
-     * @param migration makes the state of this version from that of the previous one, deterministically
+     * @param previous a new instance of the class that the cluster runs now, unchanged
+     * @param migration derives the state of this version from that of the previous one, deterministically
      * @param part returns the old state within a new one
-     * @param withPart returns a new state with another such part
+     * @param withPart returns a new state in which that part is replaced
      */
     protected <P> NextVersion(
             TypedMachine<P> previous,
@@ -45,13 +45,13 @@ public abstract class NextVersion<S> extends TypedMachine<S> {
         this.inheritance = own -> own.inheriting(before, old);
     }
 
-    /** Returns what the migration makes of the previous empty state. */
+    /** Returns the result of migrating the previous version's empty state. */
     @Override
     protected final S emptyState() {
         return predecessor.migrated();
     }
 
-    /** Returns those of the previous version, unless this is overridden. */
+    /** Returns the codecs of the previous version, unless this is overridden. */
     @Override
     protected Codecs codecs() {
         return predecessor.machine().codecs();

@@ -39,15 +39,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A state machine of records. Extend it, give an {@link #emptyState} and the {@link #handlers}, and start a node with
- * it. Programs ask it through a {@link TypedClient}.
+ * A state machine whose state, commands and queries are records. Extend it, implement {@link #emptyState} and
+ * {@link #handlers}, and start a node with it. Programs access it through a {@link TypedClient}.
  *
- * <p>The state is immutable, and all that the machine remembers is in it. So snapshots are written while commands go
- * on, and the members compare their replicas exactly. A snapshot keeps no order of a map or set: keep an order in a
- * list.
+ * <p>The state is immutable, and contains everything that the state machine remembers. Snapshots can therefore be
+ * written while commands are applied, and the members compare their replicas exactly. A snapshot does not preserve the
+ * order of a map or set, so use a list where order matters.
  *
- * <p>A class is one version of a machine. Once a cluster has run it, leave its records and handlers as they are, and
- * write the next version as another class; see {@link NextVersion}. A request that the running version cannot read
+ * <p>A class is one version of a state machine. Once a cluster has run it, leave its records and handlers unchanged,
+ * and write the next version as another class; see {@link NextVersion}. A request that the running version cannot read
  * is refused, and changes nothing.
  *
  * <p>The state is on the heap. For one that is larger than memory, extend {@link TypedDiskMachine}.
@@ -87,19 +87,19 @@ public abstract class TypedMachine<S>
     /** Returns the handlers of all commands and queries. Begin with {@link #newHandlers}. It is called once. */
     protected abstract Handlers<S> handlers();
 
-    /** Returns what turns the records into bytes: JSON by Jackson, unless this is overridden. */
+    /** Returns the codecs that serialize the records: JSON by Jackson, unless this is overridden. */
     protected Codecs codecs() {
         return Codecs.jackson();
     }
 
-    /** Returns handlers of version 1 that know no request yet. */
+    /** Returns an empty set of handlers for version 1. */
     protected final Handlers<S> newHandlers() {
         return new Handlers<>(codecs());
     }
 
     /**
-     * Returns the state of this replica, to any thread. It may lack commands that were acknowledged; a {@link Query}
-     * never does. While an earlier version runs, each call migrates the state of that version.
+     * Returns the state of this replica; any thread may call this. It may lack commands that were acknowledged; a
+     * {@link Query} never does. While an earlier version runs, each call migrates the state of that version.
      */
     public final S state() {
         Optional<Handlers.Predecessor<?, S>> predecessor = defined().handlers().predecessor();
@@ -126,7 +126,7 @@ public abstract class TypedMachine<S>
     }
 
     /**
-     * Returns a command of the log as the newest version that can read it has it; empty when none can. The log also has
+     * Decodes a command of the log with the newest version that can read it; empty when none can. The log also contains
      * the commands that were refused.
      */
     @LowLevel

@@ -24,11 +24,10 @@ import org.apache.pekko.coordination.lease.TimeoutSettings;
  * The Pekko extension: runs the node that {@code raft} in the application's configuration describes. Without a {@code
  * raft.node-id} the process is only a client of {@code raft.peers}.
  *
- * <p>The node has an actor system of its own, with its own port and threads. It hands leadership over and stops in the
- * phase {@code before-actor-system-terminate} of the application's {@code CoordinatedShutdown}, when singletons and
- * shards have released their leases. When Pekko Cluster has downed the application, the node goes on, and the next
- * actor system in this process takes it over. When the node fails, the extension shuts the application's actor system
- * down.
+ * <p>The node has its own actor system, with its own port and threads. It transfers leadership and stops in the phase
+ * {@code before-actor-system-terminate} of the application's {@code CoordinatedShutdown}, when singletons and shards
+ * have released their leases. When Pekko Cluster has downed the application, the node keeps running, and the next actor
+ * system in this process takes it over. When the node fails, the extension shuts the application's actor system down.
  */
 public final class Balsa implements Extension, ConnectionSource {
     private static final Id ID = new Id();
@@ -90,24 +89,25 @@ public final class Balsa implements Extension, ConnectionSource {
                         "this process has no node, because raft.node-id is not set: set it, or use connection()"));
     }
 
-    /** Returns the client of the cluster. Its sessions end with the actor system, also when the node goes on. */
+    /** Returns the client of the cluster. Its sessions end with the actor system, even when the node keeps running. */
     @Override
     public Connection connection() {
         return connection;
     }
 
     /**
-     * Returns the actor for the commands, queries and events of the main machine, which must be a typed one with the
-     * default codecs. Like all actors here, it serves only those of this process.
+     * Returns the actor for the commands, queries and events of the main state machine, which must be typed with the
+     * default codecs. Like all actors here, it serves only actors of this process.
      */
     public ActorRef<MachineActor.Request> machine() {
         return actors.machine();
     }
 
     /**
-     * Does {@link #machine()} for a named machine. Each name has one actor, which lives as long as the actor system.
+     * Like {@link #machine()}, but for a named state machine. Each name has one actor, which lives as long as the actor
+     * system.
      *
-     * @throws IllegalArgumentException when no machine can have this name
+     * @throws IllegalArgumentException when the name is invalid
      */
     public ActorRef<MachineActor.Request> machine(String name) {
         return namedMachines.computeIfAbsent(
@@ -116,26 +116,26 @@ public final class Balsa implements Extension, ConnectionSource {
     }
 
     /**
-     * Does {@link #machine()} for a set of shards; see {@link TypedClient#ofSet}.
+     * Like {@link #machine()}, but for a set of shards; see {@link TypedClient#ofSet}.
      *
-     * @throws IllegalArgumentException when no set can have this name
+     * @throws IllegalArgumentException when the name is invalid
      */
     public ActorRef<MachineActor.Request> set(String name) {
         return sets.computeIfAbsent(
                 name, absent -> RequestActors.spawnForMachine(system, TypedClient.ofSet(connection, name), ":" + name));
     }
 
-    /** Returns the actor that puts and gets texts in the key-value store. */
+    /** Returns the actor that puts and gets strings in the key-value store. */
     public ActorRef<KeyValueActor.Request> keyValues() {
         return actors.keyValues();
     }
 
-    /** Returns the actor that applies commands that are bytes. */
+    /** Returns the actor that applies commands in raw bytes. */
     public ActorRef<BalsaMessages.Submit> commands() {
         return actors.commands();
     }
 
-    /** Returns the actor that answers queries that are bytes. */
+    /** Returns the actor that answers queries in raw bytes. */
     public ActorRef<BalsaMessages.Query> queries() {
         return actors.queries();
     }
@@ -147,11 +147,11 @@ public final class Balsa implements Extension, ConnectionSource {
 
     /**
      * Returns the fence of the lease under which an actor runs: a cluster singleton, a sharded entity, or a child of
-     * one. Call it before each write, and let the storage refuse a fence below the highest that it has seen. It never
+     * one. Call it before each write, and have the storage reject a fence below the highest that it has seen. It never
      * blocks.
      *
-     * @return empty when the lease may be lost, and when the actor runs under none. A shard that is being handed off
-     *     ignores the loss of its lease, so its entities run on with an empty fence
+     * @return empty when the lease may be lost, and when the actor runs without a lease. A shard that is being handed
+     *     off ignores the loss of its lease, so its entities keep running with an empty fence
      */
     public OptionalLong fence(ActorRef<?> actor) {
         return leases.fence(actor.path());

@@ -25,24 +25,27 @@ import org.slf4j.Logger;
  * Pekko's {@link Lease}, as the lock of the same name in the cluster. Pekko creates it from the section {@code
  * raft.lease}.
  *
- * <p>{@code acquire} answers true when the grant is committed, and false when the lease is certainly taken. Otherwise
+ * <p>{@code acquire} returns true when the grant is committed, and false when the lease is known to be taken. Otherwise
  * it fails with a {@link LeaseException} within {@code lease-operation-timeout}, and a grant that comes later is
- * released. The holder may acquire the lease again; one {@code release} ends it. A restarted process is another owner.
+ * released. The holder may acquire the lease again; one {@code release} ends it. A restarted process is a different
+ * owner.
  *
  * <p>When renewals fail, {@link #checkLease} turns false and the last callback for this grant is called, before another
- * owner can get the lease. A process that was paused learns it late, so a storage should compare the {@link #fence}.
- * After a loss in the first second, the callback is called up to ten times more, until the next release or grant.
+ * owner can get the lease. A process that was paused learns it late, so external storage should check the
+ * {@link #fence}. After a loss in the first second, the callback is called up to ten more times, until the next release
+ * or grant.
  *
- * <p>Stages complete, and callbacks run, on threads that may block. What a callback throws is logged.
+ * <p>Stages complete, and callbacks run, on threads that may block. Exceptions from callbacks are logged.
  *
- * <p>The leases of Pekko's split brain resolver and of cluster singletons are known by their names, and have further
- * rules. The resolver keeps its lease for {@code release-after} from its last decision, and asks the nodes for every
- * decision: {@code release} answers false until then, and {@code checkLease} always. A singleton's callback for a loss
- * is repeated once a second without a limit, because its manager may have got the loss before the grant.
+ * <p>The leases of Pekko's split brain resolver and of cluster singletons are recognized by their names, and follow
+ * additional rules. The resolver keeps its lease for {@code release-after} from its last decision, and asks the nodes
+ * for every decision: {@code release} returns false until then, and {@code checkLease} always does. A singleton's
+ * callback for a loss is repeated once a second without a limit, because its manager may have received the loss before
+ * the grant.
  *
- * <p>All leases of an actor system with the same times share one session. The cluster cuts a {@code heartbeat-timeout}
- * above {@code raft.session.expire-after} to that time. When the actor system ends during a {@code release}, the
- * cluster has one more second to confirm it.
+ * <p>All leases of an actor system with the same timing settings share one session. The cluster caps
+ * {@code heartbeat-timeout} at {@code raft.session.expire-after}. When the actor system terminates during a
+ * {@code release}, the cluster has one more second to confirm it.
  */
 public final class BalsaLease extends Lease {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
@@ -60,7 +63,7 @@ public final class BalsaLease extends Lease {
     /** When {@code acquire} last found the lease held, in nanoseconds. */
     private volatile long acquiredAt;
 
-    /** Starts the extension {@link Balsa} if it does not run yet. */
+    /** Starts the extension {@link Balsa} if it is not yet running. */
     public BalsaLease(LeaseSettings settings, ExtendedActorSystem system) {
         this(LeaseChecks.checked(settings), Balsa.get(system).leases());
     }
@@ -156,8 +159,8 @@ public final class BalsaLease extends Lease {
     }
 
     /**
-     * Answers true when this owner does not hold the lease afterwards, also when it had lost it or never had it. After
-     * a timeout the release goes on in the background; it never frees a later acquisition.
+     * Returns true when this owner does not hold the lease afterwards, even when it had lost it or never had it. After
+     * a timeout the release continues in the background; it never frees a later acquisition.
      */
     @Override
     public CompletionStage<Boolean> release() {
@@ -191,8 +194,8 @@ public final class BalsaLease extends Lease {
     }
 
     /**
-     * Returns true when this owner certainly holds the lease. The split brain resolver is always told false: otherwise
-     * it would decide a new split without {@code acquire}, and release the lease at the time set for the last one.
+     * Returns true when this owner certainly holds the lease. The split brain resolver always gets false: otherwise it
+     * would decide a new split without {@code acquire}, and release the lease at the time set for the last one.
      */
     @Override
     public boolean checkLease() {

@@ -10,8 +10,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 
 /**
- * The messages on bytes for the actors of {@link Balsa}; those for a typed machine are in {@link MachineActor}. An
- * error has one of the exceptions of {@link io.balsa.Raft}.
+ * The byte-level messages for the actors of {@link Balsa}; those for a typed state machine are in {@link MachineActor}.
+ * An error reply contains one of the exceptions of {@link io.balsa.Raft}.
  */
 public final class BalsaMessages {
     private BalsaMessages() {}
@@ -41,10 +41,10 @@ public final class BalsaMessages {
 
     /**
      * Subscribes to the entries of {@link BalsaStreams#entries}, until the subscriber stops or gets an error. It must
-     * answer each {@link Committed} with {@link Done}. When the node or the actor system shuts down in order, the
+     * answer each {@link Committed} with {@link Done}. When the node or the actor system shuts down gracefully, the
      * subscription ends without an error.
      *
-     * @param from index of the first entry, from 1 on
+     * @param from index of the first entry, starting at 1
      */
     public record Subscribe(long from, ActorRef<StatusReply<Committed>> subscriber) {
         public Subscribe {

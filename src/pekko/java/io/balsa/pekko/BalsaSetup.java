@@ -17,8 +17,8 @@ public final class BalsaSetup extends Setup {
     }
 
     /**
-     * @param machine creates a machine with nothing applied to it. It is not called when the process is only a client,
-     *     or when the actor system takes over a running node
+     * @param machine creates a state machine with nothing applied to it. It is not called when the process is only a
+     *     client, or when the actor system takes over a running node
      */
     public static BalsaSetup create(Supplier<? extends StateMachine> machine) {
         return new BalsaSetup(machine);

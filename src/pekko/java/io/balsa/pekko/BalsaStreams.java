@@ -31,8 +31,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Sources, flows and a sink for Pekko Streams. The cluster is a {@link Balsa} or any {@link BalsaClient}, also that of
- * a named machine. In Scala, add {@code .asScala}.
+ * Sources, flows and a sink for Pekko Streams. The cluster is a {@link Balsa} or any {@link BalsaClient}, including
+ * that of a named state machine. In Scala, add {@code .asScala}.
  */
 public final class BalsaStreams {
     /** How long one call waits for entries. Another one follows. */
@@ -42,19 +42,19 @@ public final class BalsaStreams {
 
     /**
      * Returns the events of {@link TypedClient#events(String, Class)}. Confirm each when it is handled, and in order,
-     * because a confirmation includes all earlier events. So let a failure end the stream, and do not resume
-     * it. Of several streams of one reader, one is active, as for an {@link io.balsa.coordination.EventReader}.
+     * because a confirmation includes all earlier events. Therefore, let a failure end the stream, and do not resume
+     * it. Of several streams of one reader, only one is active, as with an {@link io.balsa.coordination.EventReader}.
      *
-     * <p>The source waits through outages, for a cluster that has not started, and for an upgrade that is under way. It
-     * completes when the node, the connection or the actor system shuts down in order. Otherwise it fails as {@link
-     * io.balsa.typed.EventSubscription#next} does.
+     * <p>The source waits through outages, for a cluster that has not started, and for an upgrade that is in progress.
+     * It completes when the node, the connection or the actor system shuts down gracefully. Otherwise it fails as
+     * {@link io.balsa.typed.EventSubscription#next} does.
      */
     public static <E> Source<EventDelivery<E>, NotUsed> events(TypedClient machine, String reader, Class<E> type) {
         return deliveries(machine, reader, type, () -> Start.CONFIRMED);
     }
 
     /**
-     * Does {@link #events(TypedClient, String, Class)} for a reader that stores a bare position, and has only one
+     * Like {@link #events(TypedClient, String, Class)}, but for a reader that stores a bare position, and has only one
      * instance. Prefer {@link #events(TypedClient, String, Class, Supplier)}.
      *
      * @param after the position of the last event that it has handled; 0 before the first
@@ -65,7 +65,8 @@ public final class BalsaStreams {
     }
 
     /**
-     * Does {@link #events(TypedClient, String, Class)} for a reader that stores each event's bookmark with its results.
+     * Like {@link #events(TypedClient, String, Class)}, but for a reader that stores each event's bookmark with its
+     * results.
      *
      * @param stored fetches that bookmark whenever this stream becomes active; "0" before the first. It must not block
      */
@@ -99,9 +100,9 @@ public final class BalsaStreams {
 
     /**
      * Returns the entries of a {@link LogSubscription}. The source completes when the node, the connection or the actor
-     * system shuts down in order. Otherwise it fails as {@link LogSubscription#next} does.
+     * system shuts down gracefully. Otherwise it fails as {@link LogSubscription#next} does.
      *
-     * @param from index of the first entry, from 1 on; the source waits for one that is not committed yet
+     * @param from index of the first entry, starting at 1; the source waits for one that is not committed yet
      */
     public static Source<LogEntry, NotUsed> entries(ConnectionSource cluster, long from) {
         checkIndex(from);
@@ -132,11 +133,11 @@ public final class BalsaStreams {
     }
 
     /**
-     * Applies each command exactly once, and emits the results in the order of the commands. A command that fails as
-     * those of {@link BalsaClient} do fails the stream, unless its supervision strategy resumes.
+     * Applies each command exactly once, and emits the results in the order of the commands. A command that fails with
+     * one of the exceptions of {@link BalsaClient} fails the stream, unless its supervision strategy resumes.
      *
      * @param maxInFlight how many commands may wait for their answer, at least 1. With more than 1, a lost message or a
-     *     change of the leader can change the order in which they are applied
+     *     leader change can change the order in which they are applied
      */
     public static Flow<byte[], Applied, NotUsed> flow(ConnectionSource cluster, int maxInFlight) {
         return Flow.<byte[]>create().mapAsync(checkInFlight(maxInFlight), client(cluster)::submit);

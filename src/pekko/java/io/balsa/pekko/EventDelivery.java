@@ -35,7 +35,7 @@ public final class EventDelivery<E> {
         return status.getValue();
     }
 
-    /** Returns the record that the machine has emitted. Throws the {@link #failure} if there is one. */
+    /** Returns the record that the state machine has emitted. Throws the {@link #failure} if there is one. */
     public E value() {
         return event().value();
     }
@@ -46,8 +46,8 @@ public final class EventDelivery<E> {
     }
 
     /**
-     * Says that this event and all before it are handled. Any thread may call it, also twice. It returns at once, so a
-     * reader whose process ends a moment later may get the event again, with the same position.
+     * Confirms that this event and all earlier ones are handled. Any thread may call it, even repeatedly. It returns
+     * immediately, so a reader whose process exits a moment later may get the event again, with the same position.
      */
     public void confirm() {
         onConfirm.run();

@@ -20,11 +20,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
 
 /**
- * Puts and gets texts in the key-value store that {@code bin/client.sh} and HTTP use, for the actors of one process.
- * {@link Balsa#keyValues()} returns one that all share. A new cluster refuses it until each node has run.
+ * Puts and gets strings in the key-value store that {@code bin/client.sh} and HTTP use, for the actors of one process.
+ * {@link Balsa#keyValues()} returns a shared instance. A new cluster refuses its requests until each node has run.
  *
- * <p>An error reply has an exception of {@link BalsaClient}, or an {@link IllegalArgumentException} for a key that is
- * empty or too long.
+ * <p>An error reply contains an exception of {@link BalsaClient}, or an {@link IllegalArgumentException} for a key that
+ * is empty or too long.
  */
 public final class KeyValueActor {
     private KeyValueActor() {}

@@ -21,17 +21,17 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
 
 /**
- * A {@link TypedClient} as an actor, for the actors of one process. {@link Balsa#machine()} returns one that all share.
+ * A {@link TypedClient} as an actor, for the actors of one process. {@link Balsa#machine()} returns a shared instance.
  *
- * <p>An error reply has the exception of the client, also for a request that cannot be encoded. No message stops the
- * actor. Requests that are under way together may be carried out in any order.
+ * <p>An error reply contains the client's exception, even for a request that cannot be encoded. No message stops the
+ * actor. Concurrent requests may be executed in any order.
  */
 public final class MachineActor {
     private MachineActor() {}
 
     /**
      * Returns the actor for a client with other codecs, in a session, or of a test's cluster. When it stops, its
-     * subscriptions end and its commands are taken from the stash.
+     * subscriptions end and its commands are removed from the stash.
      */
     public static Behavior<Request> create(TypedClient client) {
         Objects.requireNonNull(client, "client");
@@ -43,9 +43,9 @@ public final class MachineActor {
     public sealed interface Request {}
 
     /**
-     * Does {@link TypedClient#submit}. A stashed command is taken from the stash when {@code replyTo} stops. That of an
-     * {@code ask} stops at its timeout, and not with the actor that has asked: let such an actor {@link #create} its
-     * own child.
+     * Calls {@link TypedClient#submit}. A stashed command is removed from the stash when {@code replyTo} stops. With
+     * {@code ask}, that happens at the timeout, not when the asking actor stops, so let such an actor {@link #create}
+     * its own child.
      */
     public record Execute<R>(Command<R> command, ActorRef<StatusReply<R>> replyTo) implements Request {
         public Execute {
@@ -54,7 +54,9 @@ public final class MachineActor {
         }
     }
 
-    /** Does {@link Execute} for a command without a reply, because {@code context.askWithStatus} fails on a null. */
+    /**
+     * Like {@link Execute}, but for a command without a reply, because {@code context.askWithStatus} fails on a null.
+     */
     public record ExecuteVoid(Command<Void> command, ActorRef<StatusReply<Done>> replyTo) implements Request {
         public ExecuteVoid {
             Objects.requireNonNull(command, "command");
@@ -62,7 +64,7 @@ public final class MachineActor {
         }
     }
 
-    /** Does {@link TypedClient#read(Query, Consistency)}. */
+    /** Calls {@link TypedClient#read(Query, Consistency)}. */
     public record Read<R>(Query<R> query, Consistency consistency, ActorRef<StatusReply<R>> replyTo)
             implements Request {
         public Read {
@@ -71,13 +73,13 @@ public final class MachineActor {
             Objects.requireNonNull(replyTo, "replyTo");
         }
 
-        /** The answer includes every command that was acknowledged before. */
+        /** The answer reflects every command that was acknowledged before the request. */
         public Read(Query<R> query, ActorRef<StatusReply<R>> replyTo) {
             this(query, Consistency.LINEARIZABLE, replyTo);
         }
     }
 
-    /** Does {@link TypedClient#readAll(Query)}. */
+    /** Calls {@link TypedClient#readAll(Query)}. */
     public record ReadAll<R>(Query<R> query, ActorRef<StatusReply<List<R>>> replyTo) implements Request {
         public ReadAll {
             Objects.requireNonNull(query, "query");
@@ -86,9 +88,9 @@ public final class MachineActor {
     }
 
     /**
-     * Does {@link TypedClient#await}.
+     * Calls {@link TypedClient#await}.
      *
-     * @param maxWait after it the query is answered although its condition does not hold
+     * @param maxWait how long to wait; after that, the query is answered even if its condition does not hold
      */
     public record Await<R>(Query<R> query, Duration maxWait, ActorRef<StatusReply<R>> replyTo) implements Request {
         public Await {
@@ -100,16 +102,16 @@ public final class MachineActor {
 
     /**
      * Sends the events of {@link TypedClient#events} to a subscriber, in order. It gets the next event when it has
-     * {@linkplain EventDelivery#confirm confirmed} the last one. When that takes half a minute, the cluster raises the
-     * alarm {@code reader-stuck}. Of the subscribers of one reader in several processes, one is active, as for an
+     * {@linkplain EventDelivery#confirm confirmed} the last one. When that takes 30 seconds, the cluster raises the
+     * alarm {@code reader-stuck}. Of the subscribers of one reader in several processes, only one is active, as with an
      * {@link io.balsa.coordination.EventReader}.
      *
-     * <p>The subscription waits through outages, for a cluster that has not started, and for an upgrade that is under
-     * way. Any other failure is its last delivery. It ends without a message when the subscriber stops, and when the
-     * node or the connection is closed.
+     * <p>The subscription waits through outages, for a cluster that has not started, and for an upgrade that is in
+     * progress. Any other failure is its last delivery. It ends without a message when the subscriber stops, and when
+     * the node or the connection is closed.
      *
      * <p>It replaces this actor's earlier subscription of the same reader, whose subscriber gets a failure unless it is
-     * the same actor. So a subscriber that has restarted just subscribes again. It then gets the event again that it
+     * the same actor. So a subscriber that has restarted just subscribes again. It then again gets the event that it
      * had not confirmed, which may also still be in its mailbox.
      *
      * @param <E> the type of the events
@@ -127,7 +129,7 @@ public final class MachineActor {
         }
 
         /**
-         * Does the same for an actor with messages of its own.
+         * Subscribes an actor that has its own message type.
          *
          * @param toMessage wraps a delivery; it runs outside the subscriber, and must not use its state
          */

@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Tests the handlers of a {@code TypedMachine} or a {@code TypedDiskMachine} without a cluster, in time that the test
- * moves:
+ * Tests the handlers of a {@code TypedMachine} or a {@code TypedDiskMachine} without a cluster, with a clock that the
+ * test controls:
  *
  * <pre>{@code
  * MachineTestKit<WorkQueue> kit = MachineTestKit.of(WorkQueue::new);
@@ -45,11 +45,11 @@ import java.util.function.Supplier;
  * assertThat(claim).isCompletedWithValue(Optional.empty());
  * }</pre>
  *
- * <p>The kit calls the machine as a node does, and all commands, replies, timers and events pass through their bytes.
- * Everything happens in the caller's thread before a method returns, so an exception of a handler reaches the test.
- * There is no quota, and a machine on disk needs no RocksDB. Only one thread may use a kit.
+ * <p>The kit calls the state machine as a node does, and all commands, replies, timers and events are serialized and
+ * deserialized. Everything happens in the caller's thread before a method returns, so an exception of a handler reaches
+ * the test. There is no quota, and a disk-based state machine needs no RocksDB. Only one thread may use a kit.
  *
- * @param <M> the class of the machine
+ * @param <M> the class of the state machine
  */
 public final class MachineTestKit<M extends StateMachine> {
     private static final long OWN_SESSION = 1;
@@ -78,10 +78,10 @@ public final class MachineTestKit<M extends StateMachine> {
     }
 
     /**
-     * Begins with an empty machine in its newest version, at log time 0, on 1 January 2000.
+     * Creates a kit with an empty state machine in its newest version, at log time 0, on 1 January 2000.
      *
-     * @param machine makes a new machine at each call
-     * @throws IllegalArgumentException when it is not a typed machine
+     * @param machine creates a new state machine on each call
+     * @throws IllegalArgumentException when it is not a typed state machine
      */
     public static <M extends StateMachine> MachineTestKit<M> of(Supplier<M> machine) {
         MachineTestKit<M> kit = new MachineTestKit<>(machine);
@@ -89,26 +89,26 @@ public final class MachineTestKit<M extends StateMachine> {
     }
 
     /**
-     * Does {@link #of(Supplier)} in an earlier version, to test the {@link #upgrade} from there.
+     * Like {@link #of(Supplier)}, but starts in an earlier version, to test the {@link #upgrade} from there.
      *
-     * @throws IllegalArgumentException when the machine does not have this version
+     * @throws IllegalArgumentException when the state machine does not have this version
      */
     public static <M extends StateMachine> MachineTestKit<M> of(Supplier<M> machine, int version) {
         return new MachineTestKit<>(machine).upgradeTo(version);
     }
 
     /**
-     * Applies a command at the next index, from 1 on, and returns its reply. Like a connection, the kit has a session
-     * of its own for it.
+     * Applies a command at the next index, starting at 1, and returns its reply. Like a connection, the kit uses its
+     * own session for it.
      *
      * @throws IllegalArgumentException when the running version cannot read the command
-     * @throws IllegalStateException when the machine stashes it; use {@link #submit(Command)} for such a command
+     * @throws IllegalStateException when the state machine stashes it; use {@link #submit(Command)} for such a command
      */
     public <R> R runCommand(Command<R> command) {
         return runCommand(OWN_SESSION, command);
     }
 
-    /** Does {@link #runCommand(Command)} in a session of {@link #openSession}. */
+    /** Like {@link #runCommand(Command)}, but in a session from {@link #openSession}. */
     public <R> R runCommand(long session, Command<R> command) {
         CompletableFuture<R> reply = submit(session, command);
         if (reply.cancel(false)) {
@@ -118,8 +118,8 @@ public final class MachineTestKit<M extends StateMachine> {
     }
 
     /**
-     * Applies a command that the machine may stash. The result completes in the call of this kit that makes the machine
-     * answer. Cancel it to take the command from the stash, as a client does.
+     * Applies a command that the state machine may stash. The result completes in the call of this kit that makes the
+     * state machine answer. Cancel it to remove the command from the stash, as a client does.
      *
      * @throws IllegalArgumentException when the running version cannot read the command
      */
@@ -127,7 +127,7 @@ public final class MachineTestKit<M extends StateMachine> {
         return submit(OWN_SESSION, command);
     }
 
-    /** Does {@link #submit(Command)} in a session of {@link #openSession}. */
+    /** Like {@link #submit(Command)}, but in a session from {@link #openSession}. */
     public <R> CompletableFuture<R> submit(long session, Command<R> command) {
         requireOpen(session);
         byte[] bytes = typed().encode(command);
@@ -172,8 +172,8 @@ public final class MachineTestKit<M extends StateMachine> {
     }
 
     /**
-     * Moves log time and the date on, in whole milliseconds. Each timer fires, and each wait ends, exactly at its time,
-     * so a timer that a handler starts on the way fires too. Each such moment takes an index, as in a cluster.
+     * Advances log time and the date, in whole milliseconds. Each timer fires, and each wait ends, exactly at its time,
+     * so a timer that a handler starts in the meantime fires too. Each such moment takes an index, as in a cluster.
      *
      * @throws IllegalArgumentException when the span is negative
      */
@@ -191,9 +191,10 @@ public final class MachineTestKit<M extends StateMachine> {
     }
 
     /**
-     * Lets the date leap while log time stands still, as in an outage. The timers for all dates up to this one fire.
+     * Moves the date forward while log time stands still, as in an outage. The timers for all dates up to this one
+     * fire.
      *
-     * @throws IllegalArgumentException when it is before the present {@link #date}, or after the year 9999
+     * @throws IllegalArgumentException when it is before the current {@link #date}, or after the year 9999
      */
     public void setDate(Instant date) {
         dateOffset = TestClock.checked(date, date()) - time;
@@ -265,7 +266,10 @@ public final class MachineTestKit<M extends StateMachine> {
         return ReaderReply.decode(machine.query(query)).events();
     }
 
-    /** Replaces the machine by a new one that has restored its snapshot. Sessions and stashed commands go on. */
+    /**
+     * Replaces the state machine with a new one that has restored its snapshot. Sessions and stashed commands are
+     * preserved.
+     */
     public void restart() {
         M next = newMachine();
         HostedMachine restored = HostedMachine.of(next);
@@ -283,7 +287,7 @@ public final class MachineTestKit<M extends StateMachine> {
     /**
      * Migrates the state and the timers to the next version.
      *
-     * @throws IllegalStateException when the newest version runs
+     * @throws IllegalStateException when the newest version is already running
      */
     public void upgrade() {
         if (version == typed().newestVersion()) {
@@ -293,7 +297,7 @@ public final class MachineTestKit<M extends StateMachine> {
         upgradeTo(version + 1);
     }
 
-    /** Returns the machine, to look at its state. After a {@link #restart} it is another object. */
+    /** Returns the state machine, for inspecting its state. After a {@link #restart} it is a different object. */
     public M machine() {
         return machine;
     }

@@ -32,32 +32,32 @@ import java.util.stream.Stream;
  *         .run();
  * }</pre>
  *
- * <p>Each seed runs three nodes in virtual time, with crashes, power cuts, partitions, snapshots and repeated commands.
- * The replicas must agree, and one machine alone must explain all that the clients were told. The commands are then
- * replayed with a snapshot after each one, and in a second JVM with another salt for hashes, locale, time zone, charset
- * and clock. A failure is shrunk to a few commands, and says what differs.
+ * <p>Each seed runs three nodes in virtual time, with crashes, power cuts, partitions, snapshots and retried commands.
+ * The replicas must agree, and a single sequential state machine must explain all replies to the clients. The commands
+ * are then replayed with a snapshot after each one, and in a second JVM with a different hash salt, locale, time zone,
+ * charset and clock. A failure is shrunk to a few commands, and says what differs.
  *
- * <p>The second JVM also watches what the machine reads: a clock, unseeded random numbers, the default time zone,
+ * <p>The second JVM also watches what the state machine reads: a clock, unseeded random numbers, the default time zone,
  * locale or charset, a system property, an environment variable, a file, or a fact about the host. Such a read fails
  * even if it has no effect in these seeds; see {@link #allowRead}.
  *
- * <p>The effects of a typed machine need no set-up. Clients wait for their stashed commands, cancel some, and die, so
- * that their sessions end. Readers confirm events, crash, go on, and are removed. In three seeds of four, the machine's
- * log time leaps by delays that its handlers have asked for, so that long timers fire too. Each timer must fire once
- * and on time, each stashed command must have one answer, and each reader must get each event.
+ * <p>The effects of a typed state machine need no set-up. Clients wait for their stashed commands, cancel some, and
+ * die, so that their sessions end. Readers confirm events, crash, resume, and are removed. In three seeds of four, the
+ * state machine's log time jumps by delays that its handlers have requested, so that long timers fire too. Each timer
+ * must fire once and on time, each stashed command must have one answer, and each reader must get each event.
  *
  * <p>Further replays find a query that writes, a {@code restore} that keeps old entries, and a {@code freeze} or {@code
  * digest} that does not copy. The nodes of a {@code DiskMachine} keep their store on the simulated disks, without
  * RocksDB.
  *
- * <p>The second JVM runs the static initializer of the factory's class. An agent gives it other clocks for {@code
- * System}, {@code java.time}, {@code Date} and {@code Calendar}. A dependence on the hash codes of enums from a jar may
- * stay hidden. Enums in the folders of the build get new ones twice for each of the first 20 seeds. A seed makes some
- * hundred machines and writes the state after each step, so its time grows with the state.
+ * <p>The second JVM runs the static initializer of the factory's class. An agent gives it different clocks for
+ * {@code System}, {@code java.time}, {@code Date} and {@code Calendar}. A dependence on the hash codes of enums from a
+ * jar may stay hidden. Enums in the build folders get new ones twice for each of the first 20 seeds. A seed creates a
+ * few hundred state machines and writes the state after each step, so its run time grows with the state.
  *
- * <p>A simulation is immutable: each method returns a new one. Any thread may run it, also beside others.
+ * <p>A simulation is immutable: each method returns a new one. Any thread may run it, even concurrently with others.
  *
- * @param <M> the class of the machine
+ * @param <M> the class of the state machine
  */
 public final class Simulation<M extends StateMachine> {
     private static final int DEFAULT_SEEDS = 20;
@@ -87,16 +87,16 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /**
-     * Makes a new, empty machine at each call. The second JVM gets a serialized copy, so a lambda may capture only
-     * serializable values, and not the test itself.
+     * Creates a new, empty state machine on each call. The second JVM gets a serialized copy, so a lambda may capture
+     * only serializable values, and not the test itself.
      *
-     * @param <M> the class of the machine
+     * @param <M> the class of the state machine
      */
     @FunctionalInterface
     public interface Factory<M extends StateMachine> extends Supplier<M>, Serializable {}
 
     /**
-     * Makes a command from a reply; see {@link #onReply}.
+     * Generates a command from a reply; see {@link #onReply}.
      *
      * @param <C> the type of the command that was answered
      * @param <R> the type of its reply
@@ -107,7 +107,10 @@ public final class Simulation<M extends StateMachine> {
         Optional<? extends Command<?>> next(C command, R reply, RandomGenerator random);
     }
 
-    /** Begins a simulation of 20 seeds, from seed 1 on. The machine may be typed, on bytes, or several. */
+    /**
+     * Creates a simulation of 20 seeds, starting at seed 1. The state machine may be typed, byte-based, or a group of
+     * several.
+     */
     public static <M extends StateMachine> Simulation<M> of(Factory<M> machine) {
         Code<M> code = new Code<>(Objects.requireNonNull(machine, "machine"), List.of(), List.of());
         return new Simulation<>(
@@ -121,22 +124,24 @@ public final class Simulation<M extends StateMachine> {
     /**
      * Adds a generator of commands. Several generators are used equally often.
      *
-     * @param generator returns a {@code Command} for a typed machine, and a {@code byte[]} or a {@code String} (sent as
-     *     UTF-8) for any other. A seed can be repeated only if the generator depends on nothing but its argument
+     * @param generator returns a {@code Command} for a typed state machine, and a {@code byte[]} or a {@code String}
+     *     (sent as UTF-8) for any other. A seed can be repeated only if the generator depends on nothing but its
+     *     argument
      */
     public Simulation<M> commands(Function<RandomGenerator, ?> generator) {
         return with(Step.Kind.COMMAND, "", generator);
     }
 
-    /** Adds a generator of commands for the machine of this name in a {@code NamedMachines}. */
+    /** Adds a generator of commands for the state machine of this name in a {@code NamedMachines}. */
     public Simulation<M> commands(String machine, Function<RandomGenerator, ?> generator) {
         return with(Step.Kind.COMMAND, MachineAddress.check(machine), generator);
     }
 
     /**
-     * Adds a generator that sees the replies to one kind of command of a typed machine, for commands that need them: a
-     * worker can finish only a job that it has claimed. It also sees the replies to stashed commands, and to its own.
-     * The same client sends its command to the same machine within 200 ms, unless that client has died or is busy.
+     * Adds a generator that sees the replies to one kind of command of a typed state machine, for commands that need
+     * them: a worker can finish only a job that it has claimed. It also sees the replies to stashed commands, and to
+     * its own. The same client sends its command to the same state machine within 200 ms, unless that client has died
+     * or is busy.
      *
      * @param type a record, or an interface of records
      */
@@ -149,14 +154,14 @@ public final class Simulation<M extends StateMachine> {
     /**
      * Adds a generator of queries. A quarter of the requests are then queries; without a generator none is tested.
      *
-     * @param generator returns a {@code Query} for a typed machine, and a {@code byte[]} or a {@code String} for any
-     *     other
+     * @param generator returns a {@code Query} for a typed state machine, and a {@code byte[]} or a {@code String} for
+     *     any other
      */
     public Simulation<M> queries(Function<RandomGenerator, ?> generator) {
         return with(Step.Kind.QUERY, "", generator);
     }
 
-    /** Adds a generator of queries for the machine of this name in a {@code NamedMachines}. */
+    /** Adds a generator of queries for the state machine of this name in a {@code NamedMachines}. */
     public Simulation<M> queries(String machine, Function<RandomGenerator, ?> generator) {
         return with(Step.Kind.QUERY, MachineAddress.check(machine), generator);
     }
@@ -167,14 +172,14 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /**
-     * Adds a condition that must hold in a new machine and after every step. It must not change the machine. It may
-     * throw, as assertions do. A failure names it by its number, from 1 on.
+     * Adds a condition that must hold in a new state machine and after every step. It must not change the state
+     * machine. It may throw, as assertions do. A failure report identifies it by its number, starting at 1.
      */
     public Simulation<M> invariant(Predicate<? super M> condition) {
         return withInvariant("invariant " + (code.invariants().size() + 1), condition);
     }
 
-    /** Adds an invariant that a failure calls by this name. */
+    /** Adds an invariant that a failure report identifies by this name. */
     public Simulation<M> invariant(String name, Predicate<? super M> condition) {
         return withInvariant("the invariant \"" + Objects.requireNonNull(name, "name") + "\"", condition);
     }
@@ -187,19 +192,20 @@ public final class Simulation<M extends StateMachine> {
 
     /**
      * Allows a read that cannot change a state, a reply or an event: the {@code System.nanoTime} of a metric, or a
-     * property that is the same on all nodes for ever. The replays still fail if they see an effect of it.
+     * property that is the same on all nodes forever. The replays still fail if they see an effect of it.
      *
-     * <p>Any other read of what can differ between nodes fails at once, because its effect may need a date, a letter or
-     * a setting that no seed has. It counts in all code that the machine runs on its own thread, from static
-     * initializers to libraries. It does not count where a logger, Jackson, Balsa or a common library for metrics reads
-     * for itself, or where the JDK sets itself up. {@code String.format} and {@code DateTimeFormatter.ofPattern} fetch
-     * the locale always, so they count only with a format that uses it. Identity hash codes and the order of sets are
-     * everywhere and mostly harmless, so they fail only by their effect.
+     * <p>Any other read of a value that can differ between nodes fails immediately, because its effect may need a date,
+     * a letter or a setting that no seed has. It counts in all code that the state machine runs on its own thread, from
+     * static initializers to libraries. It does not count where a logger, Jackson, Balsa or a common metrics library
+     * reads for itself, or where the JDK initializes itself. {@code String.format} and
+     * {@code DateTimeFormatter.ofPattern} always fetch the locale, so they count only with a format that uses it.
+     * Identity hash codes and the order of sets are everywhere and mostly harmless, so they fail only by their effect.
      *
-     * <p>A read in the static initializer of the test counts only if the machine's classes use the field that it sets.
+     * <p>A read in the static initializer of the test counts only if the state machine's classes use the field that it
+     * sets.
      *
-     * @param name as the failure gives it: that of a property or variable, or a call such as {@code "System.nanoTime"}.
-     *     The full name of a class or package allows all that is read while its code runs
+     * @param name as shown in the failure report: that of a property or variable, or a call such as
+     *     {@code "System.nanoTime"}. The full name of a class or package allows all reads while its code runs
      * @throws IllegalArgumentException when the name is blank
      */
     public Simulation<M> allowRead(String name) {
@@ -211,9 +217,9 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /**
-     * Runs a rolling upgrade in each seed: all nodes begin with the old machine, and get the new one in turn, under
-     * faults and load. As long as both run the same version, they must have the same replies and states. The
-     * invariants are checked in the new machine only.
+     * Runs a rolling upgrade in each seed: all nodes begin with the old state machine, and get the new one one at a
+     * time, under faults and load. As long as both run the same version, they must have the same replies and states.
+     * The invariants are checked in the new state machine only.
      */
     public Simulation<M> upgradeFrom(Factory<?> oldMachine) {
         Code<?> before = Code.withoutInvariants(Objects.requireNonNull(oldMachine, "oldMachine"));
@@ -232,7 +238,7 @@ public final class Simulation<M extends StateMachine> {
         return new Simulation<>(code, old, generators, followUps, new Seeds(seeds.first(), count, seeds.date()));
     }
 
-    /** Sets the date at which each seed begins. The default is 2027-01-15T08:00:00Z. It leaps with log time. */
+    /** Sets the date at which each seed begins. The default is 2027-01-15T08:00:00Z. It advances with log time. */
     public Simulation<M> date(Instant first) {
         Seeds dated = new Seeds(seeds.first(), seeds.count(), TestClock.checked(first, Instant.EPOCH));
         return new Simulation<>(code, old, generators, followUps, dated);
@@ -243,7 +249,7 @@ public final class Simulation<M extends StateMachine> {
         return new Simulation<>(code, old, generators, followUps, new Seeds(seed, seeds.count(), seeds.date()));
     }
 
-    /** Runs only this seed, to repeat a failure. A seed takes another course with another version of Balsa. */
+    /** Runs only this seed, to repeat a failure. A seed behaves differently with another version of Balsa. */
     public Simulation<M> seed(long seed) {
         return firstSeed(seed).seeds(1);
     }
@@ -251,10 +257,10 @@ public final class Simulation<M extends StateMachine> {
     /**
      * Runs the seeds until one fails.
      *
-     * @throws AssertionError when a seed fails; when a step of the machine takes more than a minute; when the
-     *     seeds have run no fault, or no command that changed the state; when an {@link #onReply} has made no command;
-     *     when this thread is interrupted
-     * @throws IllegalArgumentException when the factory cannot be serialized, or lacks a machine that is named
+     * @throws AssertionError when a seed fails; when a step of the state machine takes more than a minute; when the
+     *     seeds have injected no fault, or run no command that changed the state; when an {@link #onReply} has
+     *     generated no command; when this thread is interrupted
+     * @throws IllegalArgumentException when the factory cannot be serialized, or lacks a state machine that is named
      */
     public Report run() {
         return new Report(MachineSimulation.run(new MachineSimulation.Plan(
@@ -265,7 +271,7 @@ public final class Simulation<M extends StateMachine> {
         return Stream.concat(list.stream(), Stream.of(last)).toList();
     }
 
-    /** What a simulation has run, in all its seeds together. */
+    /** Statistics of a simulation, summed over all its seeds. */
     public static final class Report {
         private final ToLongFunction<String> counts;
 
@@ -278,7 +284,9 @@ public final class Simulation<M extends StateMachine> {
             return counts.applyAsLong("seeds");
         }
 
-        /** Returns the number of commands that were applied, without those that a typed machine could not read. */
+        /**
+         * Returns the number of commands that were applied, without those that a typed state machine could not read.
+         */
         public long commands() {
             return counts.applyAsLong("commands");
         }
@@ -313,7 +321,7 @@ public final class Simulation<M extends StateMachine> {
             return counts.applyAsLong("snapshots");
         }
 
-        /** Returns how often the leader's snapshot replaced the state of a running machine. */
+        /** Returns how often the leader's snapshot replaced the state of a running state machine. */
         public long snapshotsInstalled() {
             return counts.applyAsLong("installed");
         }
@@ -323,17 +331,17 @@ public final class Simulation<M extends StateMachine> {
             return counts.applyAsLong("upgrades");
         }
 
-        /** Returns how many timers of typed machines have fired. */
+        /** Returns how many timers of typed state machines have fired. */
         public long timers() {
             return counts.applyAsLong("timers");
         }
 
-        /** Returns how many commands typed machines have stashed. */
+        /** Returns how many commands typed state machines have stashed. */
         public long waiters() {
             return counts.applyAsLong("waiters");
         }
 
-        /** Returns how many events typed machines have emitted. */
+        /** Returns how many events typed state machines have emitted. */
         public long events() {
             return counts.applyAsLong("events");
         }

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Real nodes in the JVM of a test. Each is a {@link io.balsa.Raft} with its own actor system, a free port of loopback,
- * and a temporary folder.
+ * Real nodes in the JVM of a test. Each is a {@link io.balsa.Raft} with its own actor system, a free loopback port, and
+ * a temporary folder.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.start(Bank::new)) {
@@ -36,9 +36,9 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>Every wait of this class ends after a {@linkplain Builder#timeout time limit}, or when its thread is interrupted,
- * with an {@link AssertionError} that has the state of all nodes. When a node ends by itself, for example because
- * {@code apply} throws, the whole cluster ends: the requests of its clients fail at once and name the cause, and all
- * waits and {@link #close} throw an {@code AssertionError} with it.
+ * with an {@link AssertionError} that shows the state of all nodes. When a node stops unexpectedly, for example because
+ * {@code apply} throws, the whole cluster stops: the requests of its clients fail immediately and name the cause, and
+ * all waits and {@link #close} throw an {@code AssertionError} with it.
  *
  * <p>Any thread may call the methods. {@link TestClusterExtension} starts and closes a cluster for JUnit 5.
  */
@@ -91,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
             this.date = date;
         }
 
-        /** Sets the number of nodes, from 1 on. All of them vote. The default is 3. */
+        /** Sets the number of nodes, starting at 1. All of them vote. The default is 3. */
         public Builder nodes(int count) {
             if (count < 1) {
                 throw new IllegalArgumentException("a cluster cannot have " + count + " nodes: ask for at least 1");
@@ -113,7 +113,7 @@ public final class TestCluster implements AutoCloseable {
                     .settings(ClusterSettings.ofSet(set, count));
         }
 
-        /** Does {@link #settings} for one setting, such as {@code setting("raft.client.timeout", "2 s")}. */
+        /** Like {@link #settings}, but for one setting, such as {@code setting("raft.client.timeout", "2 s")}. */
         public Builder setting(String key, Object value) {
             return settings(ConfigFactory.parseMap(Map.of(key, value)));
         }
@@ -121,9 +121,9 @@ public final class TestCluster implements AutoCloseable {
         /**
          * Adds settings of {@code reference.conf} for all nodes and clients. Later ones replace earlier ones.
          *
-         * <p>A test cluster has some defaults of its own: {@code raft.cluster-id = test}, {@code raft.client.timeout =
-         * 30 s}, log files of 1 MiB, no warm-up, and {@code pekko.loglevel = OFF}. With {@code INFO} the nodes log
-         * their elections. A single node has an election timeout of 150 to 200 ms, unless the test sets a timing.
+         * <p>A test cluster has its own defaults: {@code raft.cluster-id = test}, {@code raft.client.timeout = 30 s},
+         * log files of 1 MiB, no warm-up, and {@code pekko.loglevel = OFF}. With {@code INFO} the nodes log their
+         * elections. A single node has an election timeout of 150 to 200 ms, unless the test sets a timing.
          *
          * @throws IllegalArgumentException for {@code raft.node-id}, {@code raft.peers} and {@code raft.data-dir},
          *     which the cluster chooses
@@ -133,7 +133,10 @@ public final class TestCluster implements AutoCloseable {
             return new Builder(machines, nodes, all, timeout, allowsFailures, date);
         }
 
-        /** Sets the time limit of each wait. The default is one minute; the start has no less, the end 30 s. */
+        /**
+         * Sets the time limit of each wait. The default is one minute. Startup always gets at least one minute, and
+         * shutdown gets 30 seconds.
+         */
         public Builder timeout(Duration limit) {
             if (limit.isNegative() || limit.isZero()) {
                 throw new IllegalArgumentException("a timeout of " + limit + " ends every wait: use a positive one");
@@ -142,14 +145,14 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /**
-         * Lets nodes end by themselves without failing the test. Such a node is down as after a crash, and {@link
-         * TestNode#failure} has the cause.
+         * Lets nodes stop unexpectedly without failing the test. Such a node is down as after a crash, and
+         * {@link TestNode#failure} has the cause.
          */
         public Builder allowFailures() {
             return new Builder(machines, nodes, settings, timeout, true, date);
         }
 
-        /** Sets the date at which the clocks of the nodes begin, from 1970 on. The default is that of this host. */
+        /** Sets the date at which the clocks of the nodes start, in 1970 or later. The default is that of this host. */
         public Builder date(Instant first) {
             return new Builder(
                     machines,
@@ -193,7 +196,7 @@ public final class TestCluster implements AutoCloseable {
         return of(machines).start();
     }
 
-    /** Starts one node with the key-value machine, for code that uses {@link io.balsa.coordination.Coordination}. */
+    /** Starts one node with the key-value store, for code that uses {@link io.balsa.coordination.Coordination}. */
     public static TestCluster startSingleNode() {
         return singleNode().start();
     }
@@ -240,7 +243,7 @@ public final class TestCluster implements AutoCloseable {
         return client;
     }
 
-    /** Opens one more client like {@link #client}, for another program. The cluster closes it at the latest. */
+    /** Opens one more client like {@link #client}, for another program. Closing the cluster closes it too. */
     public Connection newClient() {
         synchronized (changes) {
             check();
@@ -255,29 +258,30 @@ public final class TestCluster implements AutoCloseable {
         return ClusterSettings.of(settings, files.folder(), nodes);
     }
 
-    /** Returns all nodes, also those that are down, from {@code node-1} on. */
+    /** Returns all nodes, including those that are down, starting with {@code node-1}. */
     public List<TestNode> nodes() {
         return List.copyOf(nodes);
     }
 
-    /** Waits until a majority follows one leader, and returns it. A leader that is cut off does not count. */
+    /** Waits until a majority follows one leader, and returns it. A leader that is isolated does not count. */
     public TestNode leader() {
         return waits.untilLed(Optional.empty());
     }
 
-    /** Does {@link #leader()} for a shard, such as {@code accounts-0}. */
+    /** Like {@link #leader()}, but for a shard, such as {@code accounts-0}. */
     public TestNode leader(String shard) {
         return waits.untilLed(Optional.of(shard));
     }
 
-    /** Returns the shard that has a routing key, such as {@code accounts-3}. */
+    /** Returns the shard that owns a routing key, such as {@code accounts-3}. */
     public String shardOf(String set, String routingKey) {
         ShardSet shards = new ShardSet(set, config().getInt(ClusterSettings.keyOf(set) + ".count"), 3);
         return shards.group(shards.shardOf(routingKey));
     }
 
     /**
-     * Does {@link Builder#shards} for this running cluster: restarts the nodes in turn, and waits until the set serves.
+     * Like {@link Builder#shards}, but for this running cluster: restarts the nodes one at a time, and waits until the
+     * set is available.
      */
     public void addShards(String set, int count, Supplier<? extends StateMachine> machines) {
         change(() -> settings = settings.withFallback(ClusterSettings.ofSet(set, count)));
@@ -286,14 +290,14 @@ public final class TestCluster implements AutoCloseable {
         waits.untilApplied();
     }
 
-    /** Waits for a {@link #leader}, and returns the other nodes that run, on any side of a partition. */
+    /** Waits for a {@link #leader}, and returns the other running nodes, on any side of a partition. */
     public List<TestNode> followers() {
         TestNode leader = leader();
         return nodes.stream().filter(node -> node != leader && node.isRunning()).toList();
     }
 
     /**
-     * Makes the leader hand over to another node, and returns that node when it leads.
+     * Transfers leadership to another node, and returns that node once it is the leader.
      *
      * @throws IllegalStateException when the leader reaches no other node
      */
@@ -308,7 +312,7 @@ public final class TestCluster implements AutoCloseable {
         return next;
     }
 
-    /** Makes the leader hand over to this node, and returns when it leads. */
+    /** Transfers leadership to the given node, and returns once it is the leader. */
     public void changeLeader(TestNode next) {
         requireOwn(next);
         await(next + " leads", () -> {
@@ -324,8 +328,8 @@ public final class TestCluster implements AutoCloseable {
      * Cuts some nodes off from all others, until {@link #heal}. These nodes still reach each other. Another call cuts
      * off one more group.
      *
-     * <p>Both sides drop all messages from and to the other side, without an error, also those of the client in {@link
-     * TestNode#raft}. The clients from {@link #client} and {@link #newClient} still reach all nodes.
+     * <p>Both sides drop all messages from and to the other side, without an error, including those of the client in
+     * {@link TestNode#raft}. The clients from {@link #client} and {@link #newClient} still reach all nodes.
      */
     public void partition(TestNode first, TestNode... more) {
         List<TestNode> group = Stream.concat(Stream.of(first), Stream.of(more)).toList();
@@ -347,9 +351,9 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Waits until there is a leader, and all running nodes on its side have applied its whole log. If it reaches all
-     * nodes, also waits until they use the newest format level that all allow, and each {@link
-     * io.balsa.machine.Versioned} machine runs the newest version that all have. Commands that arrive during the wait
-     * need not be applied. It then does the same for each shard that has a majority of its nodes.
+     * nodes, also waits until they use the newest format level that all allow, and each
+     * {@link io.balsa.machine.Versioned} state machine runs the newest version that all have. Commands that arrive
+     * during the wait need not be applied. It then does the same for each shard that has a majority of its nodes.
      */
     public void awaitApplied() {
         waits.untilApplied();
@@ -364,7 +368,7 @@ public final class TestCluster implements AutoCloseable {
      * Moves the clocks of all nodes forward, and waits until each group that has a leader has applied that date. So its
      * timers up to that date have fired. Log time does not change.
      *
-     * @throws IllegalArgumentException when it is before the present {@link #date}, or after the year 9999
+     * @throws IllegalArgumentException when it is before the current {@link #date}, or after the year 9999
      */
     public void setDate(Instant date) {
         long millis = TestClock.checked(date, date());
@@ -384,10 +388,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Closes all clients, ends all nodes, frees their ports and deletes their folder, also on an interrupted thread.
+     * Closes all clients, stops all nodes, frees their ports and deletes their folder, even on an interrupted thread.
      * Further calls do nothing.
      *
-     * @throws AssertionError after all that, when a node has ended by itself
+     * @throws AssertionError after all that, when a node has stopped unexpectedly
      */
     @Override
     public void close() {

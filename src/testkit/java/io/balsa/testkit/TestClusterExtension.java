@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  * tests of the class and of its nested classes share one cluster with its state. Before each of them the extension
  * heals partitions and restarts the nodes that are down, so tests that inject faults must not run at the same time.
  *
- * <p>A node that ends by itself fails the running test with the cause, and all later tests that share the cluster.
+ * <p>A node that stops unexpectedly fails the running test with the cause, and all later tests that share the cluster.
  */
 public final class TestClusterExtension
         implements BeforeAllCallback,
@@ -104,7 +104,7 @@ public final class TestClusterExtension
         end(context);
     }
 
-    /** Reports a failed node in place of the exception of the test, which is most likely a result of it. */
+    /** Reports a failed node instead of the test's exception, which is most likely a result of it. */
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable thrown) throws Throwable {
         try {

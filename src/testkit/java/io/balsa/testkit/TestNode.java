@@ -60,17 +60,17 @@ public final class TestNode {
     }
 
     /**
-     * Returns this node as a program that embeds it sees it. Its client is on this node's side of a partition, and ends
-     * with the node. After a restart this method returns a new object.
+     * Returns this node as an embedding program sees it. Its client is on this node's side of a partition, and is
+     * closed with the node. After a restart this method returns a new object.
      */
     public Raft raft() {
         return process.raft();
     }
 
     /**
-     * Ends this node as {@code kill -9} ends a process: it hands no leadership over, closes no session, and sends no
-     * further message to the other nodes. Its files keep all that it has written, so this is no power cut. Does nothing
-     * when the node is down.
+     * Crashes this node as {@code kill -9} would: it does not transfer leadership, closes no session, and sends no
+     * further message to the other nodes. Its files keep everything that it has written, so this is not a power
+     * failure. Does nothing when the node is down.
      */
     public void crash() {
         cluster.change(() -> {
@@ -84,7 +84,10 @@ public final class TestNode {
         });
     }
 
-    /** Stops this node as {@link Raft#close} does: a leader hands over first. Does nothing when the node is down. */
+    /**
+     * Stops this node as {@link Raft#close} does: a leader transfers leadership first. Does nothing when the node is
+     * down.
+     */
     public void stop() {
         cluster.change(() -> {
             process.raft().close();
@@ -93,9 +96,9 @@ public final class TestNode {
     }
 
     /**
-     * Starts this node again with a new state machine, after a {@link #stop} if it runs. Returns when the node has
-     * recovered from its folder; {@link TestCluster#awaitApplied} waits until it has caught up. The node stays on its
-     * side of a partition.
+     * Starts this node again with a new state machine, after a {@link #stop} if it is running. Returns when the node
+     * has recovered from its folder; {@link TestCluster#awaitApplied} waits until it has caught up. The node stays on
+     * its side of a partition.
      *
      * @throws RuntimeException as {@link Raft#start} does; the node is down then
      */
@@ -104,7 +107,7 @@ public final class TestNode {
     }
 
     /**
-     * Does {@link #restart()} with other code, as one step of a rolling upgrade.
+     * Like {@link #restart()}, but with new code, as one step of a rolling upgrade.
      *
      * @param machines creates a new, empty state machine, now and, if the node starts, for later restarts
      */
@@ -117,7 +120,7 @@ public final class TestNode {
     }
 
     /**
-     * Does {@link #restart(Supplier)} with other code for the shards of a set.
+     * Like {@link #restart(Supplier)}, but with new code for the shards of a set.
      *
      * @throws IllegalArgumentException when the cluster has no such set
      */
@@ -154,13 +157,13 @@ public final class TestNode {
     }
 
     /**
-     * Reads the state machine of this node on the machine's own thread, between two commands. The node may be behind
-     * the others; call {@link TestCluster#awaitApplied} first.
+     * Reads the state machine of this node on the state machine's own thread, between two commands. The node may be
+     * behind the others; call {@link TestCluster#awaitApplied} first.
      *
-     * @param type the class of the main machine, or of exactly one of the named machines
-     * @param reader must not change the machine or wait for the cluster, and must return nothing that later commands
-     *     change. This method throws what the reader throws
-     * @throws IllegalArgumentException when the node has no such machine
+     * @param type the class of the main state machine, or of exactly one of the named state machines
+     * @param reader must not change the state machine or wait for the cluster, and must return nothing that later
+     *     commands change. This method throws what the reader throws
+     * @throws IllegalArgumentException when the node has no such state machine
      * @throws IllegalStateException when the node is down
      */
     public <M, R> R inspect(Class<M> type, Function<? super M, R> reader) {
@@ -168,7 +171,7 @@ public final class TestNode {
     }
 
     /**
-     * Does {@link #inspect(Class, Function)} for this node's replica of a shard.
+     * Like {@link #inspect(Class, Function)}, but for this node's replica of a shard.
      *
      * @param shard such as {@code accounts-0}; {@link TestCluster#shardOf} finds that of a key
      */
@@ -202,8 +205,8 @@ public final class TestNode {
     }
 
     /**
-     * Returns why this node has ended by itself since its last start, for example an exception with that of {@code
-     * apply} as its cause. See {@link TestCluster.Builder#allowFailures}.
+     * Returns why this node has stopped unexpectedly since its last start, for example an exception with the exception
+     * from {@code apply} as its cause. See {@link TestCluster.Builder#allowFailures}.
      */
     public Optional<Throwable> failure() {
         return process().map(running -> running.failure().getNow(null));
