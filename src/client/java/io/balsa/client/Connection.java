@@ -24,14 +24,14 @@ import java.util.function.Consumer;
 /**
  * The client of a cluster whose nodes run in other processes. One connection serves all threads of a program.
  *
- * <p>It connects when it has its first request, in one of two ways. All methods work in both.
+ * <p>It connects on its first request, in one of two ways. All methods work with both.
  *
  * <ul>
- *   <li>With addresses such as {@code http://host:8051}, it opens one connection to the HTTP port of a node, also
+ *   <li>With addresses such as {@code http://host:8051}, it opens one connection to the HTTP port of a node, even
  *       through NAT or a load balancer. This needs only {@code balsa-client}.
  *   <li>With addresses such as {@code host:7051}, it is an actor, and needs {@code balsa-core}. Nodes connect back to
- *       send their answers. They use the address of this machine on the route to them, or {@code
- *       pekko.remote.artery.canonical.hostname}, and a free port.
+ *       send their answers. They use the address of this host on the route to them, or
+ *       {@code pekko.remote.artery.canonical.hostname}, and a free port.
  * </ul>
  *
  * <p>A program may have both jars. If their versions differ, {@code open} throws an {@link IllegalStateException}.
@@ -51,7 +51,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
      *
      * @param nodes {@code host:port} of at least one node, as in {@code raft.peers}; or {@code http://host:port} or
      *     {@code https://host:port} of a load balancer, or of all nodes that the client may use
-     * @throws IllegalArgumentException when there is none, or one is not such an address
+     * @throws IllegalArgumentException when there is none, or an address has none of these forms
      */
     public static Connection open(String... nodes) {
         JarVersions.requireEqual();
@@ -65,11 +65,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Opens a connection to the cluster that a configuration describes. That of any node will do.
+     * Opens a connection to the cluster that a configuration describes. The configuration of any node will do.
      *
      * @param config has at least {@code raft.client.endpoints} for HTTP, or else {@code raft.cluster-id} and {@code
      *     raft.peers}; {@code raft.client} and {@code raft.tls} have the settings of the client
-     * @throws io.balsa.config.BadConfigException naming every problem at once
+     * @throws io.balsa.config.BadConfigException listing all problems
      */
     public static Connection open(Config config) {
         JarVersions.requireEqual();
@@ -85,7 +85,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * Opens a connection from its parts.
      *
      * @throws IllegalArgumentException when an endpoint is not the address of a node
-     * @throws io.balsa.config.BadConfigException naming every problem at once
+     * @throws io.balsa.config.BadConfigException listing all problems
      * @param endpoints {@code host:port} or the full address of nodes, or HTTP addresses; one that answers is enough
      * @param target the cluster and group that must answer; an empty name is taken from the first node that answers
      * @param configuration {@code raft.client} has the settings of the client; defaults are added
@@ -109,9 +109,9 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * Applies a command at most once for this session and sequence, even if other clients send the same pair at any
      * time.
      *
-     * @param session from {@link #openSession}; or 0 for none, and then the client never repeats a command that may
+     * @param session from {@link #openSession}; or 0 for none, and then the client never retries a command that may
      *     have been applied
-     * @param sequence from 1 on
+     * @param sequence starting at 1
      */
     @LowLevel
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
@@ -172,8 +172,9 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Opens a session for {@link #submit(long, long, byte[])} that ends when no command has used it for a time. What a
-     * state machine holds for it ends with it. A {@link KeptSession} does the same and keeps the session alive.
+     * Opens a session for {@link #submit(long, long, byte[])} that expires when no command has used it for the given
+     * time. Anything that a state machine holds for the session is then released. A {@link KeptSession} does the same
+     * and keeps the session alive.
      *
      * @param timeToLive the cluster shortens it to its {@code raft.session.expire-after}
      * @return the session, and how long it lives. Fails with a {@link RefusedException} while a node of the cluster is
@@ -192,7 +193,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
                         }));
     }
 
-    /** Closes a session. Succeeds also when there is no such session. */
+    /** Closes a session. Succeeds even if there is no such session. */
     @LowLevel
     public CompletionStage<Void> closeSession(long session) {
         return runtime.<Long>sendChange(answer -> transport.closeSession(session, answer))
@@ -200,8 +201,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Passes committed entries from {@code from} on to a subscriber, until the connection is closed. They may come from
-     * any server. The next ones are sent when the subscriber returns.
+     * Passes committed entries to a subscriber, starting at {@code from}, until the connection is closed. They may come
+     * from any server. The next ones are sent when the subscriber returns.
      *
      * @param subscriber called by one thread at a time; may block
      * @return a stage that fails when no server has the next entries any more, and completes when the connection is
@@ -215,9 +216,9 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     /**
      * Closes the client. Waits up to half a second for outstanding answers, after which those requests fail.
-     * Subscriptions end, and the session is closed. Then waits up to five seconds for the client's threads, and
-     * two for the last callbacks. If the caller has started the client, it keeps running, and requests without an
-     * answer fail at once.
+     * Subscriptions end, and the session is closed. Then waits up to five seconds for the client's threads, and two for
+     * the last callbacks. If the caller has started the client, it keeps running, and requests without an answer fail
+     * immediately.
      */
     @Override
     public void close() {
@@ -288,7 +289,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         return admin().nodes().snapshots(endpoint);
     }
 
-    /** @deprecated use {@link Admin#add} and its neighbours, or {@link NodeAdmin#changeMembers} */
+    /** @deprecated use {@link Admin#add} and related methods, or {@link NodeAdmin#changeMembers} */
     @Deprecated
     public CompletionStage<AdminReply.MembersChanged> changeMembers(String endpoint, Members members) {
         return admin().nodes().changeMembers(endpoint, members);
