@@ -112,6 +112,7 @@ rm -rf "$changed"
 mkdir -p "$changed/classes" "$changed/test-classes"
 stale=$(stale_sources)
 if [ -n "$stale" ]; then
-    compile_all $stale
+    # JarVersions takes a Connection without it in the same folder for that of an old release.
+    compile_all $stale $(echo "$stale" | grep -q /client/Connection.java && find $sources -name JarVersions.java)
     compile_all $(callers)
 fi
