@@ -95,6 +95,17 @@ final class ImportFormatsTest {
         assertThat(entries()).containsExactly("{'key':'k','value':'" + value + "'}");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            [{'key':'k','value':'true','ttlMs':60000,'note':1}]     | is a field of Balsa
+            [{'key':'/wA=','keyEncoding':'base64','value':'true'}] | is a field of Balsa
+            [{'key':'k','val':'x'}]                                | but no "value"
+            null                                                   | an object or a list must begin here
+            """)
+    void whatIsMoreLikelyAMistakeThanAListOfConsulIsRefused(String input, String cause) {
+        assertRefused(input.replace('\'', '"'), cause);
+    }
+
     @Test
     void aKeyOfAConsulSessionIsTreatedLikeOneWithALease() {
         client.with("[{\"Key\":\"leader\",\"Flags\":0,\"Value\":\"bWU=\",\"Session\":\"adf4238a\"}]");
@@ -128,7 +139,7 @@ final class ImportFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[]", "null", "{\"header\":{\"revision\":1}}", "{\"kvs\":null,\"count\":0,\"more\":false}"})
+    @ValueSource(strings = {"[]", "{\"header\":{\"revision\":1}}", "{\"kvs\":null,\"count\":0,\"more\":false}"})
     void anEmptyResultIsNoMistake(String input) {
         assertThat(client.with(input).run("import").text()).startsWith("created 0,");
     }

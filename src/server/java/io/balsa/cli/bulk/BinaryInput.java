@@ -23,7 +23,7 @@ enum BinaryInput {
                     + " consul kv export"),
 
     BACKUP("BBAK", "is a backup of Balsa, not an export", "client.sh backup restore reads it; see backup.md"),
-    GZIP("\\x1f\\x8b", "is compressed", "gunzip -c FILE | client.sh import -"),
+    GZIP("\\x1f\\x8b", "is compressed", "unpack it with gunzip, and import the JSON"),
 
     /** zip, zstd, xz and bzip2. */
     COMPRESSED("PK\\x03\\x04|\\x28\\xb5\\x2f\\xfd|\\xfd7zXZ|BZh", "is compressed", "unpack it, and import the JSON");

@@ -96,7 +96,8 @@ final class PairReader {
         }
         if (withoutFlags > 0) {
             warnings.add("the values of " + Progress.keys(withoutFlags)
-                    + " without \"flags\" are decoded from base64, as in Consul; " + Format.LIST_OF_TEXTS);
+                    + " without \"flags\" are decoded from base64, as in Consul; " + Format.LIST_OF_TEXTS
+                    + "; if the keys are in base64 too, as those of etcd, into {\"kvs\": LIST}");
         }
         firstIgnoredField.ifPresent(field -> warnings.add("unknown fields are ignored, the first is " + quoted(field)));
         if (withNamespace > 0) {
@@ -115,7 +116,7 @@ final class PairReader {
 
     private void readDocument() throws IOException {
         isPartial = false;
-        if (parser.hasToken(JsonToken.START_ARRAY) || parser.hasToken(JsonToken.VALUE_NULL)) {
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
             readRecords(Optional.empty());
             notePage(0, 0);
         } else if (parser.hasToken(JsonToken.START_OBJECT)) {
@@ -296,6 +297,7 @@ final class PairReader {
     /** Consul ignores unknown fields and the case of names, and takes the last of two fields with the same name. */
     private Map<String, String> readFieldsAsConsulDoes() throws IOException {
         Map<String, String> fields = new HashMap<>();
+        Optional<String> unknown = Optional.empty();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             String field = name.toLowerCase(Locale.ROOT);
@@ -306,11 +308,23 @@ final class PairReader {
                     || Format.ETCD.fields().contains(field)) {
                 readInto(fields, field);
             } else {
+                unknown = unknown.filter(Format.BALSA.fields()::contains).or(() -> Optional.of(name));
                 ignore(name);
                 parser.skipChildren();
             }
         }
+        unknown.filter(any -> !fields.containsKey(Format.FLAGS)).ifPresent(name -> requireHarmless(name, fields));
         return fields;
+    }
+
+    /** A record without flags may not be Consul's at all, and ignoring this field would then store a wrong value. */
+    private void requireHarmless(String unknown, Map<String, String> fields) {
+        if (Format.BALSA.fields().contains(unknown)) {
+            throw mistake(quoted(unknown) + " is a field of Balsa's records", "put the list into {\"entries\": LIST}");
+        } else if (!fields.containsKey(Format.VALUE)) {
+            throw mistake(
+                    "this record has " + quoted(unknown) + ", but no \"value\"", "rename that field, or remove it");
+        }
     }
 
     private void readInto(Map<String, String> fields, String field) throws IOException {
