@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 public final class PemFile {
     private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) ([A-Z0-9 .#-]{1,40}?)-----");
     private static final Pattern BROKEN_BOUNDARY = Pattern.compile("--(BEGIN|END) |-----B[A-Z]{0,4}\\s*$");
-    private static final Pattern COMMENT_MARK = Pattern.compile("\\P{Graph}*+[#;/][#;/ \\t]*+");
+    private static final Pattern COMMENT_MARK = Pattern.compile("\\P{Graph}*+[#;/]");
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=\\s]{64,}");
 
     /** How the start of a BEGIN line looks in base64. */
@@ -63,8 +63,7 @@ public final class PemFile {
         while (boundary.find() && boundary.group(1).equals("BEGIN")) {
             requireNoBoundary(outside, boundary.start(), line);
             line += lineBreaks(outside, boundary.start());
-            List<PemBlock> kept =
-                    endsWithCommentMark(text.substring(outside, boundary.start())) ? commentedOut : blocks;
+            List<PemBlock> kept = isInComment(boundary.start()) ? commentedOut : blocks;
             String label = boundary.group(2);
             int start = boundary.end();
             if (!boundary.find() || !boundary.group().equals("-----END " + label + "-----")) {
@@ -78,9 +77,9 @@ public final class PemFile {
         requireNoBoundary(outside, text.length(), line);
     }
 
-    private static boolean endsWithCommentMark(String before) {
-        int lineStart = Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1;
-        return COMMENT_MARK.matcher(before.substring(lineStart)).matches();
+    private boolean isInComment(int position) {
+        int lineStart = Math.max(text.lastIndexOf('\n', position), text.lastIndexOf('\r', position)) + 1;
+        return COMMENT_MARK.matcher(text).region(lineStart, position).lookingAt();
     }
 
     /** A block whose BEGIN line is damaged must not pass as a description. */

@@ -155,7 +155,7 @@ final class PemTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"#", "  ## ", "; ", "// "})
+    @ValueSource(strings = {"#", "  ## ", "; ", "// ", "# retired: "})
     void aBlockThatIsCommentedOutIsIgnored(String mark) throws IOException {
         String root = Files.readString(PemSamples.path("root.crt"));
         String hidden = Files.readString(PemSamples.path("upper.crt")).replaceAll("(?m)^", mark);
