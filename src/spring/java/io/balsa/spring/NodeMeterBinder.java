@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Registers the metrics of a node. Micrometer does not say when a registry reads its gauges, so a thread asks the node
@@ -24,8 +25,6 @@ final class NodeMeterBinder implements MeterBinder, AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(OwnThreads.named("balsa-meters"));
 
-    private int secondsUntilShards;
-
     NodeMeterBinder(ApplicationNode node) {
         this.node = node;
     }
@@ -37,14 +36,16 @@ final class NodeMeterBinder implements MeterBinder, AutoCloseable {
         RaftMeters meters = new RaftMeters(registry, tags, node.events(), node::isDiskFull);
         meters.measures(node.measures());
         ShardMeters ofShards = new ShardMeters(node.shards(), registry);
-        update(meters, ofShards);
-        Future<?> unused = timer.scheduleWithFixedDelay(() -> update(meters, ofShards), 1, 1, TimeUnit.SECONDS);
+        AtomicLong secondsUntilShards = new AtomicLong();
+        Runnable update = () -> update(meters, ofShards, secondsUntilShards);
+        update.run();
+        Future<?> unused = timer.scheduleWithFixedDelay(update, 1, 1, TimeUnit.SECONDS);
     }
 
-    private void update(RaftMeters meters, ShardMeters ofShards) {
-        if (--secondsUntilShards <= 0) {
+    private void update(RaftMeters meters, ShardMeters ofShards, AtomicLong secondsUntilShards) {
+        if (secondsUntilShards.decrementAndGet() <= 0) {
             ofShards.update(node.nodes()).toCompletableFuture().join();
-            secondsUntilShards = Math.toIntExact(node.shards().views().count()) / SHARDS_A_SECOND;
+            secondsUntilShards.set(node.shards().views().count() / SHARDS_A_SECOND);
         }
         Optional<Status> status = node.status();
         status.ifPresentOrElse(meters::show, meters::showNothing);
