@@ -118,14 +118,16 @@ final class HistoryStoreTest {
                         + "00000000000000020000000000000003.{8}0+");
     }
 
-    @Test
-    void aTornSlotLeavesTheCommitBefore() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aTornSlotLeavesTheCommitBefore(int commits) throws IOException {
         try (Storage storage = withEntries(FormatLevel.SIXTH)) {
-            LongStream.rangeClosed(1, 3).forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
+            LongStream.rangeClosed(1, commits)
+                    .forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
         }
         disk.flip(HistoryStore.FILE, CommitSlots.BEGIN + 6, 0);
 
-        assertThat(reopened().committed()).isEqualTo(new EntryId(2, 3));
+        assertThat(reopened().committed()).isEqualTo(commits == 1 ? EntryId.NONE : new EntryId(2, 3));
     }
 
     @ParameterizedTest
