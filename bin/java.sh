@@ -39,7 +39,7 @@ checksum() {
 # Prints the size and date of each jar, by which Java accepts an archive; the second stat is that of macOS. All builds of
 # Balsa's jars have the same date, so their bytes count too.
 describe_jars() {
-    stat -L -c '%n %s %Y' "$lib"/*.jar 2>/dev/null || stat -L -f '%N %z %m' "$lib"/*.jar
+    if stat -c %s / >/dev/null 2>&1; then stat -L -c '%n %s %Y' "$lib"/*.jar; else stat -L -f '%N %z %m' "$lib"/*.jar; fi
     checksum "$lib"/balsa*.jar
 }
 
