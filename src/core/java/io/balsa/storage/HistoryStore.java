@@ -29,7 +29,7 @@ import java.util.Optional;
  * </pre>
  *
  * <p>Replacing a file takes two syncs. So from format level 6 on, this part is padded with zeros to 8 KiB, and {@link
- * CommitSlots} follow it, which take a newer committed entry with one sync.
+ * CommitSlots} follow it, which take a newer committed entry with one sync. A full disk gets the short form.
  */
 @InternalApi
 public final class HistoryStore {
@@ -162,24 +162,41 @@ public final class HistoryStore {
     }
 
     private void writeCommitted(EntryId entry) throws IOException {
-        if (slots.isPresent()) {
-            slots.get().write(disk, FILE, entry);
+        if (slots.isPresent() && writeSlot(entry)) {
             current = current.with(entry);
         } else {
             write(current.with(entry));
         }
     }
 
+    /** Returns false if the disk is full, and copies on write. */
+    private boolean writeSlot(EntryId entry) throws IOException {
+        try {
+            slots.orElseThrow().write(disk, FILE, entry);
+            return true;
+        } catch (StorageFullException noRoom) {
+            return false;
+        }
+    }
+
     private void write(Content next) throws IOException {
-        slots = Optional.empty();
-        if (mayHaveSlots) {
-            ByteBuffer content = padded(encode(next), CommitSlots.BEGIN - CheckedFile.HEADER);
-            disk.replace(FILE, CommitSlots.fill(padded(FORMAT.wrap(content), CommitSlots.END), next.committed()));
-            slots = Optional.of(new CommitSlots());
-        } else {
+        slots = mayHaveSlots ? writeWithSlots(next) : Optional.empty();
+        if (slots.isEmpty()) {
             FORMAT.write(disk, encode(next));
         }
         current = next;
+    }
+
+    /** Returns nothing if the disk is too full for the slots. It may still have room for the file without them. */
+    private Optional<CommitSlots> writeWithSlots(Content next) throws IOException {
+        slots = Optional.empty();
+        ByteBuffer content = padded(encode(next), CommitSlots.BEGIN - CheckedFile.HEADER);
+        try {
+            disk.replace(FILE, CommitSlots.fill(padded(FORMAT.wrap(content), CommitSlots.END), next.committed()));
+            return Optional.of(new CommitSlots());
+        } catch (StorageFullException noRoom) {
+            return Optional.empty();
+        }
     }
 
     private static ByteBuffer padded(ByteBuffer bytes, int size) {

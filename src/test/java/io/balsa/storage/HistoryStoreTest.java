@@ -144,6 +144,21 @@ final class HistoryStoreTest {
         assertThatThrownBy(this::open).isInstanceOf(CorruptionException.class).hasMessageContaining("both copies");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDiskWithoutRoomForTheSlotsStillSaves(boolean copiesOnWrite) throws IOException {
+        try (Storage storage = withEntries(FormatLevel.SIXTH)) {
+            disk.copyOnWrite(copiesOnWrite);
+            disk.full(true);
+
+            storage.historyStore().saveCommitted(new EntryId(2, 3));
+            storage.historyStore().save(HISTORY, FOLLOWED, Lineage.NONE);
+        }
+        disk.full(false);
+
+        assertThat(reopened()).isEqualTo(new HistoryStore.Content(HISTORY, FOLLOWED, Lineage.NONE, new EntryId(2, 3)));
+    }
+
     @Test
     void belowFormatLevelSixTheFileStaysReadableForOlderVersions() throws IOException {
         try (Storage storage = withEntries(FormatLevel.FIFTH)) {
