@@ -130,18 +130,20 @@ public final class ShardedNode {
                     .runtime()
                     .lastActor()
                     .ifPresentOrElse(
-                            actor -> groupOf(actor).map(servers::get).ifPresent(GroupChecks.Server::check),
+                            actor -> Optional.ofNullable(servers.get(groupOf(actor)))
+                                    .ifPresent(GroupChecks.Server::check),
                             () -> servers.values().forEach(GroupChecks.Server::check));
         }
     }
 
-    private static Optional<String> groupOf(ActorPath actor) {
+    /** A node without sets runs the server of the main group as its topmost actor. */
+    private static String groupOf(ActorPath actor) {
         for (ActorPath path = actor; !path.name().equals("user"); path = path.parent()) {
-            if (path.name().equals(SimEnvironment.GROUP) || path.name().startsWith(ActorLog.SHARD)) {
-                return Optional.of(path.name().replace(ActorLog.SHARD, ""));
+            if (path.name().startsWith(ActorLog.SHARD)) {
+                return path.name().replace(ActorLog.SHARD, "");
             }
         }
-        return Optional.empty();
+        return SimEnvironment.GROUP;
     }
 
     /** Gives the next process a wrong address of a peer in its settings. */
