@@ -13,18 +13,23 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** The suites with etcd and ZooKeeper, on the same clusters. */
 public final class ServerSuites {
     private static final int RIVALS = 8;
     private static final int WATCHERS = 1000;
 
-    /** The time for a node that has been started again to catch up and become idle. */
+    /** The time for the nodes to become idle after a load. */
     private static final Duration RECOVERY = Duration.ofSeconds(6);
+
+    /** The time for a node that has been started again to catch up, and for its JVM to finish its warm-up. */
+    private static final Duration AFTER_RESTART = Duration.ofSeconds(20);
 
     private final Plan plan;
     private final List<Servers> clusters = new ArrayList<>();
     private final List<HttpServers> withHttp = new ArrayList<>();
+    private final Map<HttpServers, Long> settledAt = new HashMap<>();
 
     public ServerSuites(Plan plan) {
         this.plan = plan;
@@ -47,8 +52,7 @@ public final class ServerSuites {
             watch();
         }
         if (plan.has(Suite.FAILOVER)) {
-            Turns.compare(
-                    "kill -9 of the leader, until the next commit", plan.turns(), withHttp, ServerSuites::failOver);
+            Turns.compare("kill -9 of the leader, until the next commit", plan.turns(), withHttp, this::failOver);
         }
         for (Servers cluster : clusters) {
             cluster.remove();
@@ -63,6 +67,7 @@ public final class ServerSuites {
         clusters.add(cluster);
         if (cluster instanceof HttpServers http) {
             withHttp.add(http);
+            settledAt.put(http, System.nanoTime() + AFTER_RESTART.toNanos());
         }
     }
 
@@ -137,7 +142,9 @@ public final class ServerSuites {
         Turns.print(results);
     }
 
-    private static Figures failOver(HttpServers cluster) throws Exception {
+    /** The other systems take their turns while the restarted node of this one settles. */
+    private Figures failOver(HttpServers cluster) throws Exception {
+        TimeUnit.NANOSECONDS.sleep(settledAt.get(cluster) - System.nanoTime());
         Place leader = cluster.leader();
         Place survivor = cluster.follower();
         cluster.awaitCommit(survivor);
@@ -147,6 +154,7 @@ public final class ServerSuites {
         Figures figures = new Figures().with("ms", (System.nanoTime() - began) / 1e6);
         cluster.start(leader);
         cluster.awaitCommit(leader);
+        settledAt.put(cluster, System.nanoTime() + AFTER_RESTART.toNanos());
         Thread.sleep(RECOVERY.toMillis());
         return figures;
     }
