@@ -18,6 +18,7 @@ public final class CatchUp {
     private long goal;
     private int roundsLeft;
     private Verdict verdict = Verdict.WAIT;
+    private boolean wasReachable;
 
     /**
      * @param now the monotonic clock, in nanoseconds
@@ -60,6 +61,15 @@ public final class CatchUp {
             verdict = Verdict.TOO_SLOW;
         }
         return verdict;
+    }
+
+    void noteReachable() {
+        wasReachable = true;
+    }
+
+    /** Whether the server has been reachable since the first round began. A later silence may then be only a pause. */
+    boolean wasReachable() {
+        return wasReachable;
     }
 
     /** Whether the time for all rounds together is over. */

@@ -270,13 +270,16 @@ public final class Reconfiguration {
         Progress progress = followers.get(newcomer);
         CatchUp catchUp = pendingChange.newcomers().computeIfAbsent(newcomer, absent -> beginCatchUp());
         Verdict verdict = catchUp.judge(now, progress.matchIndex(), last);
-        boolean unreachable = !followers.reachableMembers().contains(newcomer)
-                || progress.storage().isEmpty();
+        boolean reachable = followers.reachableMembers().contains(newcomer)
+                && progress.storage().isPresent();
+        if (reachable) {
+            catchUp.noteReachable();
+        }
         if (verdict != Verdict.CAUGHT_UP) {
             return upkeep.objectionToJoining(newcomer).isPresent() ? Verdict.TOO_SLOW : verdict;
-        } else if (unreachable || upkeep.objectionToVote(newcomer).isPresent()) {
+        } else if (!catchUp.wasReachable() || upkeep.objectionToVote(newcomer).isPresent()) {
             return Verdict.TOO_SLOW;
-        } else if (isProven(newcomer)) {
+        } else if (reachable && isProven(newcomer)) {
             return Verdict.CAUGHT_UP;
         }
         return catchUp.isOverdue(now) ? Verdict.TOO_SLOW : Verdict.WAIT;
