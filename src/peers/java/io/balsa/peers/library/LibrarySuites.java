@@ -53,7 +53,7 @@ public final class LibrarySuites {
 
     private void start(Subject subject) throws Exception {
         if (!LibraryCluster.isBuilt(subject)) {
-            System.out.println(subject.name() + " is left out; performance.md says how to build it");
+            System.out.println(subject.name() + " is left out, because the local Maven repository lacks it");
             return;
         }
         System.err.println("warming up " + subject.name());

@@ -44,7 +44,7 @@ public final class Plan {
     @Option(
             names = "--warmup",
             paramLabel = "S",
-            description = "Load before the turns: half for watch, none for idle and failover; default: 60.")
+            description = "Load before the turns: half for watch, none for idle, 4 s for failover; default: 60.")
     private int warmup = 60;
 
     public void check() {

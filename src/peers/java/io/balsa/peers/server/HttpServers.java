@@ -19,12 +19,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Servers that take writes over HTTP. */
 abstract class HttpServers extends Servers {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final int KEYS = 1000;
+    private static final int POOLED = 64;
 
     /** The end of a script for wrk. It prints the words that {@link Figures#ofLoad} reads. */
     private static final String SCRIPT = """
@@ -73,6 +75,11 @@ abstract class HttpServers extends Servers {
         Duration before = processorTime();
         return Figures.ofLoad(
                 new Child("wrk", wrk).answer(time), processorTime().minus(before));
+    }
+
+    /** Fills the client's pool. Accepting a connection for each write would slow a server down during its election. */
+    final void openConnections(Place place) {
+        Stream.generate(() -> send(place, put("probe"))).limit(POOLED).toList().forEach(CompletableFuture::join);
     }
 
     /** Sends a write every 10 ms, until one has succeeded. */

@@ -24,7 +24,10 @@ public final class ServerSuites {
     private static final Duration RECOVERY = Duration.ofSeconds(6);
 
     /** The time for a node that has been started again to catch up, and for its JVM to finish its warm-up. */
-    private static final Duration AFTER_RESTART = Duration.ofSeconds(20);
+    private static final Duration AFTER_RESTART = Duration.ofSeconds(12);
+
+    /** How long the survivor of a failover serves writes before, and how long it then rests. */
+    private static final Duration BEFORE_KILL = Duration.ofSeconds(4);
 
     private final Plan plan;
     private final List<Servers> clusters = new ArrayList<>();
@@ -147,6 +150,9 @@ public final class ServerSuites {
         TimeUnit.NANOSECONDS.sleep(settledAt.get(cluster) - System.nanoTime());
         Place leader = cluster.leader();
         Place survivor = cluster.follower();
+        cluster.putMany(survivor, 4, BEFORE_KILL);
+        cluster.openConnections(survivor);
+        Thread.sleep(BEFORE_KILL.toMillis());
         cluster.awaitCommit(survivor);
         long began = System.nanoTime();
         cluster.at(leader).kill();
@@ -155,7 +161,6 @@ public final class ServerSuites {
         cluster.start(leader);
         cluster.awaitCommit(leader);
         settledAt.put(cluster, System.nanoTime() + AFTER_RESTART.toNanos());
-        Thread.sleep(RECOVERY.toMillis());
         return figures;
     }
 }
