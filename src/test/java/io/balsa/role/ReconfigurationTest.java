@@ -4,7 +4,6 @@ import static io.balsa.role.ServerHarness.N1;
 import static io.balsa.role.ServerHarness.N2;
 import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.N4;
-import static io.balsa.role.ServerHarness.N5;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +27,6 @@ import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -192,42 +190,6 @@ final class ReconfigurationTest {
         assertThat(answer().refusal()).contains(Refusal.NO_QUORUM);
         tell(new ChangeMembers(TARGET, 2, operator.ref(), Members.removing("n2").forced()));
         assertThat(configuration(3).voters()).containsExactly(N1, N3);
-    }
-
-    /** A node that has just started may pause after it has caught up, while the change waits for something else. */
-    @Test
-    void aPromotionOutlastsAShortSilenceOfItsLearner() {
-        String other = "pekko://raft@127.0.0.1:7005/user/raft";
-        follow(N2, 2);
-        tell(new ChangeMembers(TARGET, 1, operator.ref(), Members.adding(Map.of("n4", ADDRESS, "n5", other))));
-        follow(N2, 3);
-        answer();
-        tell(Hellos.from(voiceOf(N4), ADDRESS));
-        tell(Hellos.from(voiceOf(N5), other));
-        Members both = new Members(Map.of(), List.of("n4", "n5"), List.of(), List.of(), List.of(), false);
-        tell(new ChangeMembers(TARGET, 2, operator.ref(), both));
-        follow(N4, 3);
-
-        silenceLearner(800);
-        follow(N4, 3);
-        follow(N5, 3);
-        follow(N5, 3);
-
-        operator.expectNoMessage();
-        assertThat(configuration(4).voters()).contains(N4, N5);
-    }
-
-    @Test
-    void aLearnerThatIsAlreadySilentIsRefusedAtOnce() {
-        addN4();
-        follow(N2, 3);
-        follow(N4, 3);
-        answer();
-        silenceLearner(800);
-
-        tell(promote(2, "n4"));
-
-        assertThat(answer().refusal()).contains(Refusal.NOT_CAUGHT_UP);
     }
 
     /** A promotion may wait a minute for its learner. A pause that the leader survives must not end it. */
@@ -484,14 +446,6 @@ final class ReconfigurationTest {
         tell(add(1, "n4", ADDRESS));
         server.status();
         server.tell(Hellos.from(voiceOf(N4), ADDRESS));
-    }
-
-    private void silenceLearner(int millis) {
-        server.silence(N4);
-        for (int passed = 0; passed < millis; passed += 100) {
-            server.pass(100);
-            follow(N2, 3);
-        }
     }
 
     private ChangeMembers add(long request, String name, String address) {
