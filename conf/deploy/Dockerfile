@@ -4,14 +4,21 @@
 # This runs a single node with container.conf. To use a configuration of your own, mount the file and name it at the end
 # of the second command. compose.yml has three nodes.
 # State on disk needs libstdc++, which this image has. On Alpine, add the package libstdc++.
-ARG JAVA_IMAGE=eclipse-temurin:17-jre
+ARG JAVA_IMAGE=eclipse-temurin:17.0.21_9-jre-noble
+
+# Keeps RocksDB only for the platform of the image. In a stage of its own, so that no layer has the whole jar.
+FROM ${JAVA_IMAGE} AS libraries
+COPY lib /libraries/
+RUN for jar in /libraries/rocksdbjni-*.jar; do \
+    [ ! -e "$jar" ] || java -cp "/libraries/*" io.balsa.rocksdb.SlimJar "$jar" || exit; done
+
 FROM ${JAVA_IMAGE}
 
 COPY LICENSE /opt/balsa/
 COPY THIRD-PARTY.txt /opt/balsa/
 COPY bin /opt/balsa/bin/
 COPY conf /opt/balsa/conf/
-COPY lib /opt/balsa/lib/
+COPY --from=libraries /libraries /opt/balsa/lib/
 
 RUN install -d -m 0700 -o 10001 -g 10001 /data
 # Class archives for faster starts. The image also works without them.

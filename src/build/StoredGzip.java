@@ -7,7 +7,7 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * Gives a file the format of gzip without compressing it. The distribution is nearly all jars, which would take each
- * build seconds to compress again, and each test that unpacks it. Its arguments are the file and the result.
+ * build seconds to compress again, and each test that unpacks it. Its arguments are pairs of a file and a result.
  */
 final class StoredGzip extends GZIPOutputStream {
     private StoredGzip(OutputStream out) throws IOException {
@@ -16,8 +16,10 @@ final class StoredGzip extends GZIPOutputStream {
     }
 
     public static void main(String[] arguments) throws IOException {
-        try (OutputStream out = new StoredGzip(Files.newOutputStream(Path.of(arguments[1])))) {
-            Files.copy(Path.of(arguments[0]), out);
+        for (int i = 0; i < arguments.length; i += 2) {
+            try (OutputStream out = new StoredGzip(Files.newOutputStream(Path.of(arguments[i + 1])))) {
+                Files.copy(Path.of(arguments[i]), out);
+            }
         }
     }
 }

@@ -96,7 +96,7 @@
       </activation>
       <build>
         <plugins>
-          <!-- mvn package leaves target/balsa-VERSION/ with bin, conf, lib and the manual, and the same as an archive. -->
+          <!-- mvn package leaves target/balsa-VERSION/ with bin, conf, lib and the manual, and the same in two archives. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>
@@ -129,6 +129,20 @@
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <descriptors>
                     <descriptor>../build/archive.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+              <execution>
+                <id>slim</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <appendAssemblyId>true</appendAssemblyId>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <descriptors>
+                    <descriptor>../build/slim.xml</descriptor>
                   </descriptors>
                 </configuration>
               </execution>
@@ -175,6 +189,27 @@
                 </configuration>
               </execution>
               <execution>
+                <id>slim-jar</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <property name="slim.jar" value="${project.build.directory}/rocksdbjni-${rocksdb.version}.jar"/>
+                    <copy file="${org.rocksdb:rocksdbjni:jar}" tofile="${slim.jar}" overwrite="true"/>
+                    <java classname="io.balsa.rocksdb.SlimJar" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
+                      <!-- The jar has the times of its files, and a release must have the same bytes everywhere. -->
+                      <jvmarg value="-Duser.timezone=UTC"/>
+                      <arg file="${slim.jar}"/>
+                      <arg line="librocksdbjni-linux64.so librocksdbjni-linux64-musl.so"/>
+                      <arg line="librocksdbjni-linux-aarch64.so librocksdbjni-linux-aarch64-musl.so"/>
+                      <arg line="librocksdbjni-osx-arm64.jnilib librocksdbjni-win64.dll"/>
+                    </java>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
                 <id>gzip</id>
                 <phase>package</phase>
                 <goals>
@@ -184,10 +219,14 @@
                   <target>
                     <java sourcefile="${project.basedir}/../build/StoredGzip.java" fork="true" failonerror="true">
                       <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                      <arg file="${project.build.directory}/${project.build.finalName}-slim.tar"/>
+                      <arg file="${distribution}-slim.tar.gz"/>
+                      <!-- The last one: src/build/distribution.sh takes it for the end of the build. -->
                       <arg file="${project.build.directory}/${project.build.finalName}.tar"/>
                       <arg file="${distribution}.tar.gz"/>
                     </java>
-                    <delete file="${project.build.directory}/${project.build.finalName}.tar"/>
+                    <delete dir="${project.build.directory}" includes="*.tar rocksdbjni-*.jar"/>
+                    <attachartifact file="${distribution}-slim.tar.gz" classifier="slim" type="tar.gz"/>
                     <attachartifact file="${distribution}.tar.gz" type="tar.gz"/>
                   </target>
                 </configuration>

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 
 /** The native library of this process. An application's other dependencies may have brought an older one. */
 final class Library {
@@ -43,12 +44,20 @@ final class Library {
                 failures.add(e);
             }
         }
-        if (!loaded) {
+        if (!loaded && RocksDB.class.getResource("/" + fileName()) == null) {
+            throw new FolderRefusedException("the jar of RocksDB has no " + fileName() + " for this platform: use the"
+                    + " full archive of Balsa instead of the slim one, or keep the state on the heap; nothing is lost");
+        } else if (!loaded) {
             throw new FolderRefusedException("the native library of RocksDB cannot be loaded (" + failures
                     + "). It needs Linux, macOS or Windows x64 with the C++ runtime, and 20 MB in " + folder
                     + " or java.io.tmpdir, on a file system that may hold programs; nothing is lost");
         }
         requireUsable(version());
+    }
+
+    /** Returns the name that the library for this platform has in the jar. */
+    static String fileName() {
+        return Environment.getJniLibraryFileName("rocksdb");
     }
 
     private static boolean loadFrom(Optional<Path> folder) throws IOException {

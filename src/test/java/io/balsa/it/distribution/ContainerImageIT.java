@@ -8,11 +8,14 @@ import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,9 +46,15 @@ final class ContainerImageIT {
     @Test
     void theImageRunsAHealthyNodeThatStopsInOrder() throws Exception {
         for (String files : instructions("COPY")) {
-            String[] fromAndTo = files.split(" ", 2);
-            copy(fromAndTo[0], fromAndTo[1]);
+            String[] words = files.split(" ", -1);
+            if (words[0].equals("--from=libraries")) {
+                runFirstStage();
+                copy(inRoot(words[1]), words[2]);
+            } else {
+                copy(CONTEXT.resolve(words[0]), words[1]);
+            }
         }
+        assertThat(nativeLibraries(root.resolve("opt/balsa/lib"))).hasSize(1);
         Path conf = root.resolve("opt/balsa/conf/deploy/container.conf");
         Files.writeString(conf, Files.readString(conf).replace("7051", Integer.toString(port)));
         String healthCheck = instructions("HEALTHCHECK").get(0).replaceFirst(".*CMD ", "");
@@ -65,8 +74,44 @@ final class ContainerImageIT {
         assertThat(node.exitValue()).isZero();
     }
 
-    private void copy(String from, String to) throws Exception {
-        Path source = CONTEXT.resolve(from);
+    @Test
+    void theSlimArchiveLacksOnlyTheRarePlatforms() throws Exception {
+        String slim = CONTEXT + "-slim.tar.gz";
+        assertThat(Shell.run("tar", "-xzf", slim, "-C", root.toString()).code()).isZero();
+
+        assertThat(nativeLibraries(root.resolve(CONTEXT.getFileName() + "/lib")))
+                .hasSize(6)
+                .contains("librocksdbjni-linux64.so", "librocksdbjni-linux-aarch64.so");
+        assertThat(contents(slim)).containsExactlyInAnyOrderElementsOf(contents(CONTEXT + ".tar.gz"));
+        assertThat(Files.size(Path.of(slim))).isLessThan(Files.size(Path.of(CONTEXT + ".tar.gz")) - 55_000_000);
+    }
+
+    /** Returns the mode and the name of each file. */
+    private static List<String> contents(String archive) throws Exception {
+        return Shell.run("tar", "-tvzf", archive)
+                .text()
+                .lines()
+                .map(line -> line.replaceFirst(" .* ", " "))
+                .toList();
+    }
+
+    private static List<String> nativeLibraries(Path lib) throws IOException {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "rocksdbjni-*.jar");
+                ZipFile jar = new ZipFile(jars.iterator().next().toFile())) {
+            return jar.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> name.startsWith("librocksdbjni"))
+                    .toList();
+        }
+    }
+
+    private void runFirstStage() throws Exception {
+        String command = instructions("RUN").get(0).replace("/libraries/", inRoot("/libraries") + "/");
+        Shell.Result ran = Shell.run("sh", "-c", command);
+        assertThat(ran.code()).as(ran.err()).isZero();
+    }
+
+    private void copy(Path source, String to) throws Exception {
         Path target = Files.createDirectories(inRoot(to));
         String content = Files.isDirectory(source) ? source + "/." : source.toString();
         Shell.Result copied = Shell.run("cp", "-r", content, target.toString());
@@ -85,6 +130,7 @@ final class ContainerImageIT {
             String[] parts = variable.split("=", 2);
             builder.environment().put(parts[0], inRoot(parts[1]).toString());
         }
+        builder.environment().put("RAFT_STORE_KEY_VALUES", "disk"); // loads the one native library
         builder.environment().put("RAFT_HTTP_PORT", Integer.toString(http));
         builder.environment().put("JAVA_OPTS", NodeProcesses.JAVA_OPTS);
         node = builder.start();
