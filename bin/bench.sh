@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures a cluster on this machine: bin/bench.sh TEST [OPTIONS]; --help lists them. bin/bench.sh micro is for JMH.
+# Measures a cluster on this host: bin/bench.sh TEST [OPTIONS]; --help lists them. bin/bench.sh micro is for JMH.
 # TMPDIR is where the nodes write, on the disk to be measured. NODE_JAVA_OPTS has more options for their JVMs.
 set -eu
 

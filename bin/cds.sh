@@ -1,18 +1,17 @@
 #!/bin/sh
-# Makes nodes and clients start faster: once where Balsa is unpacked, and again after an update of it or of Java.
+# Makes nodes and clients start faster. Run it after you unpack Balsa, and after each update of Balsa or Java.
 # shellcheck disable=SC2012,SC2015,SC2086
 usage() {
     cat <<'END'
 usage: bin/cds.sh [--if-missing]
 
-Starts three nodes and a client for some seconds, and saves what Java has learnt about their classes in lib/cds-…/, or in
-~/.cache/balsa if lib cannot be written. From then on bin/node.sh and bin/client.sh use these files. They fit only this
-version of Java and these jars: after an update of either, run this again.
-On Java 25 or newer the nodes then run under load for half a minute, so that Java also learns what to compile first.
-To turn this off, delete the files; with BALSA_ARCHIVE= in the environment they are not used.
-With --if-missing it does nothing when the files exist, or BALSA_ARCHIVE is set.
-Exit codes: 0 made, 2 usage or no Java, 6 no folder can be written, 70 a node or the client has failed, 130 interrupted.
-After any code but 0 no file is left half written.
+Runs three nodes and a client for a few seconds, and saves a class archive in lib/cds-…/, or in ~/.cache/balsa if lib is
+read-only. bin/node.sh and bin/client.sh then use the archive, as long as the JDK and the jars stay the same.
+On Java 25 or newer, the nodes also run under load for half a minute, to create an ahead-of-time cache.
+To stop using the archive, delete it, or set BALSA_ARCHIVE to an empty value.
+With --if-missing, the script does nothing if the archive exists or BALSA_ARCHIVE is set.
+Exit codes: 0 created, 2 usage or no Java, 6 no folder is writable, 70 a node or the client failed, 130 interrupted.
+A failed run leaves no incomplete file.
 END
 }
 case $#:${1:-} in

@@ -6,12 +6,12 @@ usage: bin/certs.sh [--dir FOLDER] [--days N] authority
        bin/certs.sh [--dir FOLDER] [--days N] node ID [HOST ...]
        bin/certs.sh [--dir FOLDER] [--days N] client NAME [--role admin|write|read] [HOST ...]
 
-authority  makes authority.p12 (keep it away from the nodes), authority.pem, trust.p12 and, if there is none, password
-node       makes ID.p12, for the node with this id; HOST is where its peers reach it
-client     makes NAME.p12; HOST is where nodes reach it, needed for the role admin only, which bin/client.sh needs
+authority  creates authority.p12 (keep it away from the nodes), authority.pem, trust.p12, and password if it is missing
+node       creates ID.p12 for the node with this id; HOST is where its peers reach it
+client     creates NAME.p12; HOST is where the nodes reach it. Only the role admin, which bin/client.sh uses, needs HOST
 By default FOLDER is certs, N is 365 (3650 for an authority), and HOST is 127.0.0.1 and localhost.
 Nothing is ever overwritten.
-Exit codes: 0 made, 2 usage, 6 no authority in FOLDER, 7 the file exists already, 70 keytool has failed.
+Exit codes: 0 created, 2 usage, 6 no authority in FOLDER, 7 the file already exists, 70 keytool failed.
 END
 }
 set -eu

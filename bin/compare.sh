@@ -1,5 +1,5 @@
 #!/bin/sh
-# Compares Balsa with other systems on this machine, in turns: bin/compare.sh [SUITE ...]; --help lists the options.
+# Compares Balsa with other systems on this host, in interleaved runs: bin/compare.sh [SUITE ...]; --help lists the options.
 # It needs Linux and a C compiler. TMPDIR is where the nodes write, on the disk to be measured.
 set -eu
 

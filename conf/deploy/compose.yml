@@ -1,4 +1,4 @@
-# Three nodes on one machine, each with a volume of its own. Build the image as Dockerfile says, then in this folder:
+# Three nodes on one host, each with a volume of its own. Build the image as Dockerfile says, then in this folder:
 #   docker compose up
 #   docker compose exec node-1 /opt/balsa/bin/client.sh --config deploy/compose.conf status
 # Programs outside the containers use the HTTP ports, because a node cannot open a connection to them:

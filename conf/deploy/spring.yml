@@ -106,7 +106,9 @@ spec:
       volumes:
         - {name: conf, configMap: {name: shop}}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]

@@ -28,12 +28,12 @@ final class BulkVerbs {
     @Command(
             name = "export",
             description = {
-                "Writes the keys that begin with PREFIX as JSON, with their values and times to live.",
-                "It leaves out keys that end with a session. While clients write, it is not one moment of the store."
+                "Writes the keys that begin with PREFIX as JSON, with their values and TTLs.",
+                "It omits keys that belong to a session. While clients write, it is not a consistent snapshot."
             })
     @Covers(value = Scope.SET, sets = true)
     static final class ExportVerb extends Verb {
-        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "How the keys begin; default: all keys.")
+        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "The key prefix; default: all keys.")
         private Optional<String> prefix = Optional.empty();
 
         @Option(names = "--prefix", paramLabel = "PREFIX", description = "The same as PREFIX.")
@@ -42,7 +42,7 @@ final class BulkVerbs {
         @Option(
                 names = "--file",
                 paramLabel = "FILE",
-                description = "Writes this file, wholly or not at all; default: standard output.")
+                description = "Writes this file atomically; default: standard output.")
         private Path file = STANDARD;
 
         @Option(names = "--overwrite", description = "Replaces FILE if it exists.")
@@ -78,7 +78,7 @@ final class BulkVerbs {
             name = "import",
             description = {
                 "Sets the keys that export, etcdctl get -w json or consul kv export has written.",
-                "It writes nothing if the input has a mistake, or if a key has another value. It can be repeated."
+                "It writes nothing if the input is invalid, or if a key has a different value. It is safe to repeat."
             })
     @Covers(value = Scope.SET, sets = true)
     static final class ImportVerb extends Verb {
