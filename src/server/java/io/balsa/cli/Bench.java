@@ -49,6 +49,7 @@ final class Bench extends Verb {
     @Override
     void run(ClientMain client) {
         requireValidOptions();
+        client.useConfiguredTransport(); // the figures depend on it
         byte[] value = checked(client, new byte[Math.min(size, client.cluster().maxCommandBytes() + 1)]);
         client.cluster().requireKeyValues();
         await(client.cluster().submit(put("bench", value)));

@@ -34,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -134,6 +133,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     private final Set<Problem> warned = ConcurrentHashMap.newKeySet();
     private Cluster cluster;
+    private boolean configuredTransport;
 
     /** The sets that this client has looked up, by their names. */
     private final Map<String, ShardSet> knownSets = new HashMap<>();
@@ -163,11 +163,6 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     public static void main(String... args) {
         System.setOut(System.err); // what a library prints must not get into an answer, which may be a backup
         NameCache.keepShort();
-        if (!seemsHttp(args)) {
-            // Before any other thread logs: otherwise SLF4J holds its lines back and prints a warning on standard
-            // error.
-            LoggerFactory.getILoggerFactory();
-        }
         ClientMain client = ClientMain.of(TerminalContext.ofProcess());
         int code = WindowsConsole.changedArguments()
                 .map(changed -> Verbs.report(client, changed))
@@ -176,16 +171,6 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         LogQueue.shared().flush();
         // All work is done. halt skips the shutdown hooks, which would only wait for connections to close.
         Runtime.getRuntime().halt(code);
-    }
-
-    /** Guesses whether the client needs neither Pekko nor, as a rule, a log. A wrong guess only costs time. */
-    private static boolean seemsHttp(String... args) {
-        String line = String.join(" ", args);
-        String variable = endpointsIn(System.getenv());
-        boolean named = line.contains("--endpoints") || line.contains("--config");
-        return named
-                ? line.contains("--endpoints http") || line.contains("--endpoints=http")
-                : variable != null && HttpEndpoint.isMeant(variable);
     }
 
     @Override
@@ -256,7 +241,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     }
 
     private Cluster mainCluster() {
-        boolean shared = prompt.isPresent() && timeout == null;
+        boolean shared = prompt.isPresent() && timeout == null && !configuredTransport;
         return shared ? prompt.get().cluster() : ownCluster();
     }
 
@@ -266,6 +251,11 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
             cluster = terminalContext.opener().open(addresses());
         }
         return cluster;
+    }
+
+    /** Makes this line use the transport that the configuration names. Call it before the cluster is asked. */
+    void useConfiguredTransport() {
+        configuredTransport = true;
     }
 
     /** Returns the group of {@code --group} or {@code --shard}, or the chosen shard of a set. */
@@ -392,6 +382,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     ClusterAddresses addresses() {
         ClusterAddresses known =
                 prompt.map(ClientMain::addresses).orElseGet(() -> fromOptions().withNames(clusterId, group));
+        known = configuredTransport ? known.withTunnel(false) : known;
         return timeout == null ? known : known.withTimeout(timeout);
     }
 

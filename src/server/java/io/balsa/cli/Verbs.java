@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.cli.cluster.ClientLog;
 import io.balsa.cli.failure.Blocking.Interrupted;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
@@ -183,10 +184,17 @@ final class Verbs {
             UsageErrors.refuseOptionsInCommand(parsed);
             UsageErrors.refuseValueThatAsksForHelp(parsed, !client.hasOwnInput());
             IgnoredOptions.in(parsed).forEach(option -> client.output().remark("warning: " + option));
+            if (parsed.asCommandLineList().stream().anyMatch(Verbs::worksOnFiles)) {
+                ClientLog.start();
+            }
             return new CommandLine.RunLast().execute(parsed);
         });
         line.setExecutionExceptionHandler((thrown, at, parsed) -> failed(client, thrown));
         return line;
+    }
+
+    private static boolean worksOnFiles(CommandLine verb) {
+        return verb.getCommand().getClass().getPackageName().equals(Recover.class.getPackageName());
     }
 
     /** Prints why a verb failed and what to try next, in exactly two lines. Returns the exit code. */

@@ -30,6 +30,10 @@ final class CliPageTest {
             [exit code](exit-codes.md#client). This page explains each verb (subcommand) of this CLI, as
             `bin/client.sh help VERB` does, and then [the other programs](#other-programs) in `bin/`.
 
+            If you name no cluster, the client contacts the example cluster or a development node on this host. It
+            uses their HTTP ports when it can, because that starts much faster. With `--config`, and for `bench`, it
+            is the actor client unless you name HTTP endpoints.
+
             Without a verb, the client opens a prompt with history and completion. If its input is not a terminal, it
             runs one verb per line until one fails, all in one JVM. `source <(bin/client.sh completion bash)` enables
             completion in your shell.

@@ -19,9 +19,12 @@ import java.util.TreeMap;
  * @param addresses of members, by their ids if a configuration names these, otherwise by the address itself
  * @param target the cluster and group; an empty part is taken from the first member that answers
  * @param config the client's own settings
+ * @param mayTunnel whether the client may reach these members through their HTTP ports instead: see {@link
+ *     ExampleTunnel}
  */
 @InternalApi
-public record ClusterAddresses(SortedMap<String, String> addresses, Target target, ClientConfig config) {
+public record ClusterAddresses(
+        SortedMap<String, String> addresses, Target target, ClientConfig config, boolean mayTunnel) {
     private static final String DEFAULT_GROUP = "main";
 
     public ClusterAddresses {
@@ -45,7 +48,7 @@ public record ClusterAddresses(SortedMap<String, String> addresses, Target targe
             throw Failure.usage(
                     "'" + list + "' has addresses of two kinds", "begin all with http:// or https://, or none");
         }
-        return new ClusterAddresses(addresses, target(config), config);
+        return new ClusterAddresses(addresses, target(config), config, false);
     }
 
     /** Returns the HTTP endpoints that the configuration names, or else all its members. */
@@ -56,7 +59,7 @@ public record ClusterAddresses(SortedMap<String, String> addresses, Target targe
         }
         SortedMap<String, String> addresses = new TreeMap<>();
         config.members().forEach((id, address) -> addresses.put(id.name(), address));
-        return new ClusterAddresses(addresses, target(config), config);
+        return new ClusterAddresses(addresses, target(config), config, false);
     }
 
     /**
@@ -85,17 +88,22 @@ public record ClusterAddresses(SortedMap<String, String> addresses, Target targe
     public ClusterAddresses withNames(String cluster, String group) {
         String otherGroup = cluster == null || !target.group().isEmpty() ? target.group() : DEFAULT_GROUP;
         String name = cluster == null ? target.cluster() : cluster;
-        return new ClusterAddresses(addresses, new Target(name, group == null ? otherGroup : group), config);
+        return new ClusterAddresses(addresses, new Target(name, group == null ? otherGroup : group), config, mayTunnel);
     }
 
     /** Returns the same addresses for the cluster that answers there, whatever its id. */
     ClusterAddresses ofAnyCluster() {
-        return new ClusterAddresses(addresses, new Target("", target.group()), config);
+        return new ClusterAddresses(addresses, new Target("", target.group()), config, mayTunnel);
+    }
+
+    /** Returns the same, with or without the permission to use the HTTP ports of the members. */
+    public ClusterAddresses withTunnel(boolean allowed) {
+        return new ClusterAddresses(addresses, target, config, allowed);
     }
 
     /** Returns the same with this timeout. */
     public ClusterAddresses withTimeout(Duration timeout) {
-        return new ClusterAddresses(addresses, target, config.within(timeout));
+        return new ClusterAddresses(addresses, target, config.within(timeout), mayTunnel);
     }
 
     private static Target target(ClientConfig config) {

@@ -14,12 +14,12 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * The cluster that {@code conf/cluster.conf} describes when it is delivered: three nodes on this machine.
@@ -37,7 +37,7 @@ public final class ExampleCluster {
     /** Limit for connecting to this machine, where a connection is accepted or refused at once. */
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
 
-    private static final int STATUS_TIMEOUT_MILLIS = 2000;
+    static final int STATUS_TIMEOUT_MILLIS = 2000;
 
     private ExampleCluster() {}
 
@@ -109,21 +109,26 @@ public final class ExampleCluster {
      * #requireExample} then looks which cluster it is.
      */
     public static ClusterAddresses orDevelopmentNode(ClusterAddresses configured) {
-        return hasOneOpenAddress(configured) ? configured.ofAnyCluster() : configured;
+        return (hasOneOpenAddress(configured) ? configured.ofAnyCluster() : configured)
+                .withTunnel(describesExample(configured));
+    }
+
+    private static boolean describesExample(ClusterAddresses configured) {
+        return !configured.areHttp()
+                && configured.target().cluster().equals(ID)
+                && nodes(configured).allMatch(node -> HostName.isLoopback(node.host()));
     }
 
     private static boolean hasOneOpenAddress(ClusterAddresses configured) {
-        if (configured.areHttp()) {
-            return false;
-        }
-        List<PeerAddress> nodes =
-                configured.addresses().values().stream().map(PeerAddress::parse).toList();
-        return configured.target().cluster().equals(ID)
-                && nodes.stream().allMatch(node -> HostName.isLoopback(node.host()))
-                && nodes.stream().filter(ExampleCluster::isOpen).count() == 1;
+        return describesExample(configured)
+                && nodes(configured).filter(ExampleCluster::isOpen).count() == 1;
     }
 
-    private static boolean isOpen(PeerAddress node) {
+    static Stream<PeerAddress> nodes(ClusterAddresses configured) {
+        return configured.addresses().values().stream().map(PeerAddress::parse);
+    }
+
+    static boolean isOpen(PeerAddress node) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(node.host(), node.port()), CONNECT_TIMEOUT_MILLIS);
             return true;

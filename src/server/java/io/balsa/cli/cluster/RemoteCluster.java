@@ -333,6 +333,13 @@ public final class RemoteCluster implements Cluster {
     }
 
     private Connection open() {
+        return ExampleTunnel.open(clusterAddresses).orElseGet(this::openAsConfigured);
+    }
+
+    private Connection openAsConfigured() {
+        if (!clusterAddresses.areHttp()) {
+            ClientLog.start();
+        }
         List<String> addresses = List.copyOf(clusterAddresses.addresses().values());
         Config config = clusterAddresses.config().config();
         Connection opened = Connection.open(addresses, clusterAddresses.target(), config);

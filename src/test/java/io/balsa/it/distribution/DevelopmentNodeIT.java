@@ -3,6 +3,7 @@ package io.balsa.it.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.InProcessClient;
+import io.balsa.config.HttpSettings;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +37,11 @@ final class DevelopmentNodeIT {
     @TempDir
     private Path folder;
 
-    private final List<Integer> ports = Ports.free(4);
+    private final List<Integer> ports =
+            Stream.generate(Ports::freeWithHttp).limit(3).toList();
+    private final int http = HttpSettings.beside(ports.get(0));
     private final List<Process> started = new ArrayList<>();
+    private final Map<String, String> variables = new HashMap<>();
     private Path home;
     private Path temporary;
 
@@ -89,11 +94,67 @@ final class DevelopmentNodeIT {
         assertProgramPrints("visit 2");
     }
 
+    @Test
+    @Tag("long")
+    void onlyAClientThatNamesNoClusterSavesTheActorSystem() throws Exception {
+        awaitCommands("node", start("node"));
+        Waiting.await("a warm node", () -> !usesActors("put", "greeting", "hello"));
+
+        assertThat(usesActors("--endpoints", "127.0.0.1:" + ports.get(0), "get", "greeting"))
+                .isTrue();
+        assertThat(usesActors("bench", "--seconds", "1", "--clients", "1")).isTrue();
+        assertThat(InProcessClient.run(home, "--cluster", "shop", "get", "greeting")
+                        .code())
+                .isEqualTo(7);
+    }
+
+    @Test
+    @Tag("long")
+    void theExampleClusterIsReachedOverHttpWithAnyMajority() throws Exception {
+        List<Process> nodes = new ArrayList<>();
+        for (String id : List.of("node-1", "node-2", "node-3")) {
+            nodes.add(launch(id, List.of(id + ".conf")));
+        }
+        Waiting.await("a leader", () -> InProcessClient.run(home, "diagnose").code() == 0);
+        Waiting.await("a warm node", () -> !usesActors("put", "greeting", "hello"));
+        assertThat(usesActors("--config", "cluster.conf", "get", "greeting")).isTrue();
+
+        assertThat(stop(nodes.get(0))).isZero();
+
+        Waiting.await("the others serve", () -> !usesActors("get", "greeting"));
+        assertThat(InProcessClient.run(home, "diagnose").out())
+                .asString(StandardCharsets.UTF_8)
+                .containsPattern("node-down +node-1 ");
+    }
+
+    /** The node would refuse the write in a tunnel, which the user has not asked for. */
+    @Test
+    @Tag("long")
+    void aNodeWithTokensIsAskedByTheActorClient() throws Exception {
+        Path tokens = Files.writeString(folder.resolve("tokens"), "admin alice admin-token-0123456789\n");
+        variables.put("RAFT_HTTP_TOKEN_FILE", tokens.toString());
+        awaitCommands("node", start("node"));
+
+        assertThat(usesActors("put", "greeting", "hello")).isTrue();
+    }
+
+    /** Runs a verb, which must succeed, and returns whether the client has loaded Pekko's remoting. */
+    private boolean usesActors(String... arguments) throws Exception {
+        Path loaded = folder.resolve("classes");
+        Map<String, String> environment = new HashMap<>(Shell.archiveOf("client"));
+        environment.put("CLIENT_JAVA_OPTS", "-Xlog:class+load:file=" + loaded + "::filecount=0");
+        String[] line = Stream.concat(Stream.of(home + "/bin/client.sh"), Stream.of(arguments))
+                .toArray(String[]::new);
+        Shell.Result result = Shell.run(environment, line);
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(result.err()).doesNotContain("SLF4J");
+        return Files.readString(loaded).contains("org.apache.pekko.remote.");
+    }
+
     private void saveProgramOfReadme() throws IOException {
         String program = SitePages.block("README.md", "java", 0);
         assertThat(program).hasLineCount(10);
-        Files.writeString(
-                home.resolve("Hello.java"), program.replace("8051", ports.get(3).toString()));
+        Files.writeString(home.resolve("Hello.java"), program.replace("8051", Integer.toString(http)));
         Files.createSymbolicLink(
                 Files.createDirectory(home.resolve("target")).resolve(Shell.HOME.getFileName()), Shell.HOME);
     }
@@ -145,19 +206,25 @@ final class DevelopmentNodeIT {
                 .replace(home + "/", "")
                 .replace("dev-" + ports.get(0), "dev")
                 .replace(folder.toString(), "/home/you/balsa")
-                .replace(":" + ports.get(3), ":8051");
+                .replace(":" + http, ":8051");
         ShownOutput.check("quickstart.md", "bin/node.sh --dev", shown);
     }
 
     private Process start(String name, String... options) throws IOException {
-        List<String> line = new ArrayList<>(
-                List.of(home + "/bin/node.sh", "--dev", "--port", ports.get(0).toString()));
-        Collections.addAll(line, options);
+        List<String> arguments =
+                new ArrayList<>(List.of("--dev", "--port", ports.get(0).toString()));
+        Collections.addAll(arguments, options);
+        return launch(name, arguments);
+    }
+
+    private Process launch(String name, List<String> arguments) throws IOException {
+        List<String> line = new ArrayList<>(List.of(home + "/bin/node.sh"));
+        line.addAll(arguments);
         ProcessBuilder builder = Shell.builder(Shell.archiveOf("node"), line.toArray(String[]::new))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(name).toFile());
-        builder.environment().put("RAFT_HTTP_PORT", ports.get(3).toString());
+        builder.environment().putAll(variables);
         builder.environment().put("JAVA_OPTS", NodeProcesses.JAVA_OPTS + " -Djava.io.tmpdir=" + temporary);
         Process process = builder.start();
         started.add(process);
