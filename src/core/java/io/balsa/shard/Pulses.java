@@ -32,6 +32,9 @@ final class Pulses {
     /** The most nodes that get pulses only because they ask. */
     private static final int MOST_ASKING = 64;
 
+    /** A node counts as down after so many missed pulses. One that is busy starting shards misses a few. */
+    private static final int MISSED_WHEN_DOWN = 100;
+
     private final Environment node;
     private final ActorContext<RaftMessage> context;
     private final BiConsumer<String, Local.PeerRow> shards;
@@ -66,14 +69,20 @@ final class Pulses {
         links.values().stream().filter(PulseLink::isHeard).forEach(link -> tell(link, Set.of(group)));
     }
 
-    /** Whether a shard relies on pulses, and those that arrive are from too few of its voters for an election. */
+    /** Whether a shard relies on pulses, and so many of its voters are down that it cannot elect a leader. */
     boolean lacksMajority(String group) {
         Set<NodeId> others =
                 states.containsKey(group) ? states.get(group).peers().keySet() : Set.of();
-        long heard = others.stream()
-                .filter(peer -> links.containsKey(peer) && links.get(peer).isHeard())
-                .count();
-        return 2 * (heard + 1) <= others.size() + 1;
+        long up = others.stream().filter(peer -> !isDown(peer)).count();
+        return 2 * (up + 1) <= others.size() + 1;
+    }
+
+    private boolean isDown(NodeId peer) {
+        PulseLink link = links.get(peer);
+        return link != null
+                && node.nanos().getAsLong() - link.contact().heardAt()
+                        > MISSED_WHEN_DOWN
+                                * node.settings().timing().heartbeat().toNanos();
     }
 
     /** The delay in nanoseconds with which this node reaches half of those that it hears. */

@@ -38,11 +38,11 @@ final class ShardStarts {
 
     /**
      * @param timeout the election timeout in force, in ticks
-     * @param lacksMajority whether too few nodes of a shard are heard, so that it is of no use to wait for its leader
+     * @param lacksMajority whether too few nodes of a shard are up, so that it is of no use to wait for its leader
      */
     void tick(long timeout, Predicate<String> knowsLeader, Predicate<String> lacksMajority) {
         ticks++;
-        startedAt.keySet().removeIf(ticks > COLD ? knowsLeader.or(lacksMajority) : knowsLeader);
+        startedAt.keySet().removeIf(knowsLeader.or(lacksMajority));
         startedAt.values().removeIf(since -> ticks - Math.max(since, COLD) > PATIENCE * timeout);
         proceed();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.Edition;
 import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
@@ -35,6 +36,7 @@ final class PulseLinkTest {
     private final Deque<Pulse> wire = new ArrayDeque<>();
     private final Map<NodeId, PulseLink> nodes = new HashMap<>(Map.of(N1, link(N1, N2, 11), N2, link(N2, N1, 22)));
     private boolean isProven = true;
+    private long now;
 
     @Test
     void bothSidesExchangeTheirPassesAlsoAfterARestart() {
@@ -67,6 +69,25 @@ final class PulseLinkTest {
         assertThat(wire).singleElement().returns(0L, Pulse::pass).returns(0L, Pulse::offer);
     }
 
+    /** A node that took a late peer for a dead one would start all its shards at once, and overload the others. */
+    @Test
+    void onlyALongSilenceMeansThatAShardLacksItsMajority() {
+        Environment node = environment(N1, 11);
+        long heartbeat = node.settings().timing().heartbeat().toNanos();
+        Pulses pulses = new Pulses(node, null, (group, row) -> {});
+        Presence.Peer peer = new Presence.Peer(SimEnvironment.address(N2), Edition.NONE);
+        pulses.show("a-0", Optional.of(new Presence.State(1, 1, 1, false, Optional.empty(), Map.of(N2, peer))));
+        pulses.tick();
+
+        now = 30 * heartbeat;
+        pulses.tick();
+        assertThat(pulses.lacksMajority("a-0")).isFalse();
+
+        now = 101 * heartbeat;
+        pulses.tick();
+        assertThat(pulses.lacksMajority("a-0")).isTrue();
+    }
+
     private void exchange() {
         nodes.values().forEach(link -> link.send(true, 0));
         for (int left = 4; left > 0 && !wire.isEmpty(); left--) {
@@ -77,6 +98,12 @@ final class PulseLinkTest {
     }
 
     private PulseLink link(NodeId self, NodeId peer, long pass) {
+        Environment node = environment(self, pass);
+        return new PulseLink(
+                node, peer, SimEnvironment.address(peer), to -> node.links().open(peer, to, null));
+    }
+
+    private Environment environment(NodeId self, long pass) {
         Settings settings = SimSettings.usual(Tuning.ORDINARY).of(self, SimEnvironment.configuration(List.of(N1, N2)));
         Link link = new Link() {
             @Override
@@ -94,11 +121,11 @@ final class PulseLinkTest {
                 return isProven;
             }
         };
-        Environment node = new Environment(
+        return new Environment(
                 settings,
                 new SimDisk(),
                 (to, address, context) -> link,
-                () -> 0,
+                () -> now,
                 new SplittableRandom(pass),
                 new NoState(),
                 new NodeView(),
@@ -106,6 +133,5 @@ final class PulseLinkTest {
                 Trace.NONE,
                 () -> 0,
                 Engine.Provider.onClassPath());
-        return new PulseLink(node, peer, SimEnvironment.address(peer), address -> link);
     }
 }
