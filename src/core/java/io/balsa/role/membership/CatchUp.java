@@ -47,7 +47,7 @@ public final class CatchUp {
     }
 
     /**
-     * Judges the server. A verdict other than {@link Verdict#WAIT} is final.
+     * Judges the server. A verdict other than {@link Verdict#WAIT} is final, unless {@link #noteSilent} withdraws it.
      *
      * @param now monotonic, ns
      * @param match the last index up to which the server's log is known to agree with the leader's and to be on disk
@@ -65,6 +65,16 @@ public final class CatchUp {
 
     void noteReachable() {
         wasReachable = true;
+    }
+
+    /** A server that had caught up falls behind while it is silent, so it must catch up again. */
+    void noteSilent(long now, long last) {
+        if (verdict == Verdict.CAUGHT_UP) {
+            verdict = Verdict.WAIT;
+            roundsLeft = limits.rounds();
+            roundStartedAt = now;
+            goal = last;
+        }
     }
 
     /** Whether the server has been reachable since the first round began. A later silence may then be only a pause. */

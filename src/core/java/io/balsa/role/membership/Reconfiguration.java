@@ -269,12 +269,14 @@ public final class Reconfiguration {
         long last = node.log().last().index();
         Progress progress = followers.get(newcomer);
         CatchUp catchUp = pendingChange.newcomers().computeIfAbsent(newcomer, absent -> beginCatchUp());
-        Verdict verdict = catchUp.judge(now, progress.matchIndex(), last);
         boolean reachable = followers.reachableMembers().contains(newcomer)
                 && progress.storage().isPresent();
         if (reachable) {
             catchUp.noteReachable();
+        } else {
+            catchUp.noteSilent(now, last);
         }
+        Verdict verdict = catchUp.judge(now, progress.matchIndex(), last);
         if (verdict != Verdict.CAUGHT_UP) {
             return upkeep.objectionToJoining(newcomer).isPresent() ? Verdict.TOO_SLOW : verdict;
         } else if (!catchUp.wasReachable() || upkeep.objectionToVote(newcomer).isPresent()) {
