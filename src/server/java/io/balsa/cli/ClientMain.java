@@ -255,7 +255,7 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
 
     /** Makes this line use the transport that the configuration names. Call it before the cluster is asked. */
     void useConfiguredTransport() {
-        configuredTransport = true;
+        configuredTransport = addresses().mayTunnel();
     }
 
     /** Returns the group of {@code --group} or {@code --shard}, or the chosen shard of a set. */

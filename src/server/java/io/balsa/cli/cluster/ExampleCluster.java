@@ -37,7 +37,7 @@ public final class ExampleCluster {
     /** Limit for connecting to this machine, where a connection is accepted or refused at once. */
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
 
-    static final int STATUS_TIMEOUT_MILLIS = 2000;
+    private static final int STATUS_TIMEOUT_MILLIS = 2000;
 
     private ExampleCluster() {}
 

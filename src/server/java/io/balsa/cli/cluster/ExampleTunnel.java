@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  */
 final class ExampleTunnel {
     private static final int MOST_BYTES = 1 << 20;
+    private static final int TIMEOUT_MILLIS = 1000;
 
     private ExampleTunnel() {}
 
@@ -32,22 +33,28 @@ final class ExampleTunnel {
         if (!example.mayTunnel() || hasCredentials(example)) {
             return Optional.empty();
         }
-        List<Optional<String>> clusters = ExampleCluster.nodes(example)
-                .filter(ExampleCluster::isOpen)
-                .map(ExampleTunnel::clusterServedBy)
-                .distinct()
-                .toList();
-        if (clusters.size() != 1) {
-            return Optional.empty();
-        }
         String wanted = example.target().cluster();
         List<String> endpoints =
                 ExampleCluster.nodes(example).map(ExampleTunnel::endpoint).toList();
-        return clusters.get(0)
+        return commonCluster(example)
                 .filter(found -> wanted.isEmpty() ? ExampleCluster.isExample(found) : wanted.equals(found))
                 .map(found -> new Target(found, example.target().group()))
                 .map(target ->
                         Connection.open(endpoints, target, example.config().config()));
+    }
+
+    /** Stops at the first running node that does not serve, because a paused one costs a timeout. */
+    private static Optional<String> commonCluster(ClusterAddresses example) {
+        Optional<String> common = Optional.empty();
+        for (PeerAddress node :
+                ExampleCluster.nodes(example).filter(ExampleCluster::isOpen).toList()) {
+            Optional<String> served = clusterServedBy(node);
+            if (served.isEmpty() || (common.isPresent() && !common.equals(served))) {
+                return Optional.empty();
+            }
+            common = served;
+        }
+        return common;
     }
 
     /** A token may have fewer rights than the actor client. */
@@ -80,8 +87,8 @@ final class ExampleTunnel {
     private static Optional<String> get(PeerAddress node, String path) {
         try {
             URLConnection request = URI.create(endpoint(node) + path).toURL().openConnection(Proxy.NO_PROXY);
-            request.setConnectTimeout(ExampleCluster.STATUS_TIMEOUT_MILLIS);
-            request.setReadTimeout(ExampleCluster.STATUS_TIMEOUT_MILLIS);
+            request.setConnectTimeout(TIMEOUT_MILLIS);
+            request.setReadTimeout(TIMEOUT_MILLIS);
             try (InputStream body = request.getInputStream()) {
                 return Optional.of(new String(body.readNBytes(MOST_BYTES), StandardCharsets.UTF_8));
             }
