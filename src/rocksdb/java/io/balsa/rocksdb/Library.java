@@ -44,13 +44,11 @@ final class Library {
                 failures.add(e);
             }
         }
-        if (!loaded && RocksDB.class.getResource("/" + fileName()) == null) {
-            throw new FolderRefusedException("the jar of RocksDB has no " + fileName() + " for this platform: use the"
-                    + " full archive of Balsa instead of the slim one, or keep the state on the heap; nothing is lost");
-        } else if (!loaded) {
+        if (!loaded) {
             throw new FolderRefusedException("the native library of RocksDB cannot be loaded (" + failures
                     + "). It needs Linux, macOS or Windows x64 with the C++ runtime, and 20 MB in " + folder
-                    + " or java.io.tmpdir, on a file system that may hold programs; nothing is lost");
+                    + " or java.io.tmpdir, on a file system that may hold programs. The slim archive has it for fewer"
+                    + " platforms than the full one; nothing is lost");
         }
         requireUsable(version());
     }
