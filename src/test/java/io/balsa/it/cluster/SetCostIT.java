@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The benchmarks of a set, whose figures performance.md has. {@code -Dbalsa.set.keys=N} moves N keys. */
+/** The benchmarks of a set. {@code -Dbalsa.set.keys=N} moves N keys. */
 @Tag("soak")
 final class SetCostIT {
     private static final int KEYS = Integer.getInteger("balsa.set.keys", 100_000);
