@@ -1,5 +1,6 @@
 package io.balsa.it.manual;
 
+import io.balsa.config.HttpSettings;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import java.io.IOException;
@@ -12,7 +13,10 @@ import java.util.stream.Stream;
 public final class ExampleFolder {
     private final Path folder;
     private final Placeholders names = new Placeholders();
-    private final List<Integer> httpPorts = Ports.free(3);
+    private final List<Integer> ports =
+            Stream.generate(Ports::freeWithHttp).limit(3).toList();
+    private final List<Integer> httpPorts =
+            ports.stream().map(HttpSettings::beside).toList();
 
     public ExampleFolder(Path folder) throws IOException {
         this.folder = folder;
@@ -21,10 +25,8 @@ public final class ExampleFolder {
         copy("conf");
         for (int number = 1; number <= 3; number++) {
             int http = httpPorts.get(number - 1);
-            names.put("127.0.0.1:705" + number, "127.0.0.1:" + Ports.free());
+            names.put("127.0.0.1:705" + number, "127.0.0.1:" + ports.get(number - 1));
             names.put("127.0.0.1:805" + number, "127.0.0.1:" + http);
-            Path own = folder.resolve("conf/node-" + number + ".conf");
-            Files.writeString(own, Files.readString(own) + "\nraft.http.port = " + http + "\n");
         }
         Path cluster = folder.resolve("conf/cluster.conf");
         Files.writeString(cluster, names.inTest(Files.readString(cluster)));
