@@ -11,11 +11,14 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest.ChangeMembers;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest.Submit;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
+import io.balsa.protocol.reply.ClientReply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +72,23 @@ final class SilentLearnerTest {
 
         operator.expectNoMessage();
         assertThat(lastIndex()).as("the joint configuration").isEqualTo(ADDED + 1);
+    }
+
+    @Test
+    void theLearnerMustFetchWhatItHasMissedInThePause() {
+        ask(BOTH);
+        TestProbe<ClientReply> replies = server.kit().createTestProbe();
+        Client client = new Client(replies.ref(), replies.ref());
+        server.tell(new Submit(new Target("test", "main"), 1, client, 0, 0, 0, new byte[][] {{1}}));
+        silenceFourth(800);
+        follow(N5, ADDED);
+        follow(N5, ADDED + 1);
+
+        follow(N4, ADDED);
+        assertThat(lastIndex()).as("the command, which the learner lacks").isEqualTo(ADDED + 1);
+
+        follow(N4, ADDED + 1);
+        assertThat(lastIndex()).as("the joint configuration").isEqualTo(ADDED + 2);
     }
 
     @Test
