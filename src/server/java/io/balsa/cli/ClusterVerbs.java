@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import static io.balsa.cli.failure.Blocking.await;
 
+import io.balsa.cli.cluster.ExampleCluster;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.Connection;
@@ -143,7 +144,7 @@ final class ClusterVerbs {
             NodeAdmin nodes = client.cluster().nodes();
             DiagnosisCollector.Questions questions =
                     new DiagnosisCollector.Questions(nodes::status, nodes::condition, client.cluster()::isListening);
-            Map<String, String> members = client.addresses().addresses();
+            Map<String, String> members = ExampleCluster.expectedMembers(client.addresses());
             try {
                 members = client.addresses().areHttp() ? client.cluster().firstMembers() : members;
             } catch (Failure failure) {

@@ -91,11 +91,9 @@ public record ClusterAddresses(
         return new ClusterAddresses(addresses, new Target(name, group == null ? otherGroup : group), config, mayTunnel);
     }
 
-    /** Returns the same addresses for the cluster that answers there, whatever its id and members. */
+    /** Returns the same addresses for the cluster that answers there, whatever its id. */
     ClusterAddresses ofAnyCluster() {
-        SortedMap<String, String> unnamed = new TreeMap<>();
-        addresses.values().forEach(address -> unnamed.put(address, address));
-        return new ClusterAddresses(unnamed, new Target("", target.group()), config, mayTunnel);
+        return new ClusterAddresses(addresses, new Target("", target.group()), config, mayTunnel);
     }
 
     /** Returns the same, with or without the permission to use the HTTP ports of the members. */

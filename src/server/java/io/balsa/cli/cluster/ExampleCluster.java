@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -64,9 +65,7 @@ public final class ExampleCluster {
      * cluster. Continues when no node answers in time, because the next request says why.
      */
     static void requireExample(Connection connection, ClusterAddresses found) {
-        if (found.areHttp()
-                || !found.target().cluster().isEmpty()
-                || !ID.equals(found.config().clusterId())) {
+        if (!mayBeDevelopmentNode(found)) {
             return;
         }
         for (String address : found.addresses().values()) {
@@ -80,6 +79,22 @@ public final class ExampleCluster {
                                 + "\", which was not named");
             }
         }
+    }
+
+    private static boolean mayBeDevelopmentNode(ClusterAddresses found) {
+        return !found.areHttp()
+                && found.target().cluster().isEmpty()
+                && ID.equals(found.config().clusterId());
+    }
+
+    /** Returns the addresses by the ids that the client expects. It expects none where a development node may run. */
+    public static Map<String, String> expectedMembers(ClusterAddresses found) {
+        Map<String, String> members = new TreeMap<>();
+        found.addresses().forEach((id, address) -> {
+            boolean isUnknown = mayBeDevelopmentNode(found) && isOpen(PeerAddress.parse(address));
+            members.put(isUnknown ? address : id, address);
+        });
+        return members;
     }
 
     /** Returns whether a cluster is the delivered example or a development node. */
