@@ -81,7 +81,7 @@ public final class ReaderRequests {
                         Refusal.OUT_OF_RANGE,
                         "the bookmark has " + given.all().size() + " positions instead of " + count
                                 + ", so it is that of another set or group, or was cut short. Give the whole bookmark"
-                                + " of an event, or 0. To move in one shard, change only its part between the commas"));
+                                + " of an event, or a position for each shard, separated by commas"));
     }
 
     /** Fails unless the reader exists. */
@@ -243,8 +243,8 @@ public final class ReaderRequests {
                         Refusal.OUT_OF_RANGE,
                         "no event has the position " + wanted + "; the newest has " + reply.position() + ". If the"
                                 + " reader \"" + reader + "\" has read it, the cluster was restored or set up anew, and"
-                                + " has lost it: build what the reader keeps again from a query, or go on without a"
-                                + " position");
+                                + " has lost it. Rebuild the reader's data from a query, and continue after the newest"
+                                + " position, as events.md describes");
             case TOO_MANY_READERS ->
                 throw new RefusedException(
                         Refusal.UNSUPPORTED,

@@ -80,11 +80,9 @@ public record JsonShards(PerShard<JsonClient> shards) {
                 });
     }
 
-    /** For a set, the numbers are sums over its shards. */
     public CompletionStage<Answer> readers() {
         return shards.askAll(shard -> shard.readers(false).list())
-                .thenApply(Readers::sumOf)
-                .thenApply(ReaderAnswers::of);
+                .thenApply(groups -> ReaderAnswers.list(groups, shards.set().isPresent()));
     }
 
     public CompletionStage<Answer> addReader(String reader, Bookmarks after) {

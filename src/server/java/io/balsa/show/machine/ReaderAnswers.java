@@ -29,11 +29,11 @@ public final class ReaderAnswers {
 
     private record Row(String name, long confirmed, long behind, long lagMs) {}
 
-    private record Listing(long newest, long kept, long bytes, List<Row> readers) {}
-
     private record Position(boolean ok, Object confirmed) {}
 
-    public static Answer of(Readers readers) {
+    /** For a set, the numbers are sums. A sum is no position, so the answer also has the newest one of each shard. */
+    static Answer list(List<Readers> groups, boolean isSet) {
+        Readers readers = Readers.sumOf(groups);
         TextTable table = new TextTable("READER", "CONFIRMED", "BEHIND", "LAG");
         List<Row> rows = new ArrayList<>();
         for (Readers.Reader one : readers.readers()) {
@@ -41,10 +41,21 @@ public final class ReaderAnswers {
             rows.add(
                     new Row(one.name(), one.confirmed(), one.behind(), one.lag().toMillis()));
         }
-        String title = "newest position " + readers.newest() + ", events kept " + readers.kept() + ", in "
+        String positions =
+                groups.stream().map(group -> Long.toString(group.newest())).collect(Collectors.joining(","));
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("newest", readers.newest());
+        if (isSet) {
+            json.put("positions", positions);
+        }
+        json.put("kept", readers.kept());
+        json.put("bytes", readers.bytes());
+        json.put("readers", rows);
+        String newest = isSet ? "newest positions " + positions + "\n" : "newest position " + positions + ", ";
+        String title = newest + "events kept " + readers.kept() + ", in "
                 + readers.bytes() + " bytes"
                 + (rows.isEmpty() && readers.kept() > 0 ? "\n" + WITHOUT_READER : "");
-        return Answer.of(new Listing(readers.newest(), readers.kept(), readers.bytes(), rows), title, table);
+        return Answer.of(json, title, table);
     }
 
     /** Returns the answer to a request that adds a reader or confirms, with the position in each group. */

@@ -8,15 +8,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.cli.InProcessClient;
 import io.balsa.example.Wallets;
 import io.balsa.example.Wallets.Balance;
+import io.balsa.example.Wallets.Deposit;
+import io.balsa.example.Wallets.Deposited;
 import io.balsa.it.fixture.HttpCaller.Answer;
 import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.typed.Event;
+import io.balsa.typed.EventSubscription;
 import io.balsa.typed.TypedClient;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -201,6 +206,19 @@ final class SetToolsIT {
                         .lines())
                 .hasSize(2);
         assertThat(join(wallets.readers()).kept()).isEqualTo(7);
+        aReaderContinuesAfterTheNewestPositions(wallets);
+    }
+
+    private void aReaderContinuesAfterTheNewestPositions(TypedClient wallets) throws Exception {
+        String newest =
+                nodes.get(1, WALLETS + "/readers").json().path("positions").asText();
+        assertThat(verb("--set wallets readers -o table")).startsWith("newest positions " + newest + "\n");
+        join(wallets.submit(new Deposit("w0", 1)));
+        try (EventSubscription<Deposited> events = wallets.events("report", Deposited.class, newest)) {
+            assertThat(join(events.next(Duration.ZERO)))
+                    .extracting(Event::value)
+                    .containsExactly(new Deposited("w0", 1, 6));
+        }
     }
 
     @ParameterizedTest
