@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The option {@code --data}: the data folder of one stopped node. */
@@ -58,6 +60,38 @@ final class DataOption {
                     "name one of them: " + names);
         }
         return dataFoldersBelow.get(0);
+    }
+
+    /**
+     * Returns the data folders of all groups, if the option names the folder of a node that has several and the command
+     * line chooses none. Otherwise the list is empty.
+     */
+    List<Disk> groupsOfNode(Console console) {
+        List<Disk> groups = console.chosenGroup().isEmpty() ? groupsDirectlyBelow() : List.of();
+        return groups.size() > 1 ? groups : List.of();
+    }
+
+    /** Returns the folder of the node that the data folder belongs to. */
+    Path nodeFolder() {
+        return found().toAbsolutePath().resolve("..").normalize();
+    }
+
+    /** Whether the given folder has an entry of this name, even a link that leads nowhere. */
+    boolean hasEntry(String name) {
+        return Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Omits copies and folders that a node has set aside, which are not named after their group. */
+    private List<Disk> groupsDirectlyBelow() {
+        return Stream.ofNullable(folder.toFile().list())
+                .flatMap(Stream::of)
+                .sorted()
+                .map(folder::resolve)
+                .filter(Files::isDirectory)
+                .filter(found ->
+                        groupOf(new FileDisk(found)).filter(found::endsWith).isPresent())
+                .<Disk>map(FileDisk::new)
+                .toList();
     }
 
     /**

@@ -18,7 +18,10 @@ import io.balsa.storage.Disk;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.FolderCheck;
 import io.balsa.storage.offline.ForcedConfiguration;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,7 +40,8 @@ import picocli.CommandLine.Option;
             "Recovers from the loss of a majority: sets the members in a stopped node's log to raft.peers of --config.",
             "Run it on only one node, the one with the most complete log. Start all others with an empty"
                     + " data folder and raft.join = on. Without --i-accept-data-loss, it only shows what would be lost"
-                    + " and kept, and exits with 7."
+                    + " and kept, and exits with 7.",
+            "If only this node has survived, --data raft.data-dir/NODE recovers all its groups, including the shards."
         })
 @InternalApi
 @Covers(Scope.GROUP)
@@ -53,35 +57,124 @@ public final class Recover extends OfflineVerb {
     @Option(names = "--dry-run", description = "Only shows what would be lost and kept.")
     private boolean dryRun;
 
+    /** A folder that has been checked, its new members, and the report on it. */
+    private record Plan(
+            Disk disk,
+            StorageOptions options,
+            Configuration wanted,
+            EntryId last,
+            long knownCommitted,
+            Map<String, Object> json,
+            TextTable details) {}
+
     @Override
     void run(Console console) {
         NodeConfig config = configuration(console);
-        Settings settings = config.settings();
-        Disk disk = data.disk(console);
-        StorageOptions options;
-        Configuration wanted;
-        Map<String, Object> json = new LinkedHashMap<>();
-        TextTable table = new TextTable("WHAT", "FOUND");
-        try (FolderCheck found = FolderCheck.of(disk)) {
-            // A shard begins again on this node alone. Its leader then adds the other nodes by itself.
-            boolean isShard =
-                    ShardSettings.of(config).groups().contains(found.identity().group());
-            options = options(settings, isShard ? found.identity().group() : settings.group());
-            wanted = isShard ? Configuration.of(Map.of(settings.nodeId(), settings.address())) : settings.bootstrap();
-            requireUsable(found, options);
-            describe(found, wanted, json, table);
+        List<Disk> groups = data.groupsOfNode(console);
+        if (groups.isEmpty()) {
+            recoverGroup(config, console);
+        } else {
+            recoverNode(groups, config, console);
         }
-        boolean writes = accepted && !dryRun;
-        json.put("changed", writes);
-        if (writes) {
-            Configuration members = wanted.atFormatLevel(formatLevel(settings, console));
-            EntryId entry = ForcedConfiguration.recover(disk, options, members);
-            json.put("entry", entry.index());
-            json.put("entryTerm", entry.term());
-            table.row("done", "the new members are entry " + entry);
-        }
-        console.print(Answer.of(json, table));
         requireConsent();
+    }
+
+    private void recoverGroup(NodeConfig config, Console console) {
+        Plan plan = plan(data.disk(console), config);
+        carryOut(List.of(plan), config, console);
+        console.print(Answer.of(plan.json(), plan.details()));
+        Path node = data.nodeFolder();
+        if (plan.options().group().equals(config.settings().group())
+                && shards(config).stream().map(node::resolve).anyMatch(Files::isDirectory)) {
+            console.output()
+                    .remark("this leaves out the shards in " + node + "; if no other node has survived, use --data "
+                            + node + " to recover all groups");
+        }
+    }
+
+    /** Checks all folders before it changes any. */
+    private void recoverNode(List<Disk> groups, NodeConfig config, Console console) {
+        if (config.settings().bootstrap().members().size() > 1) {
+            throw Failure.usage(
+                    "raft.peers has other nodes, which may have more of a shard than this one",
+                    "if only this node has survived, remove them; otherwise name one group's folder in --data");
+        }
+        List<Plan> plans = groups.stream().map(disk -> plan(disk, config)).toList();
+        Set<String> missing = missingGroups(plans, config);
+        carryOut(plans, config, console);
+        TextTable table = new TextTable("GROUP", "KEPT UP TO", "KNOWN COMMITTED", "MEMBERS AFTER", "CHANGED");
+        for (Plan plan : plans) {
+            table.row(
+                    plan.options().group(),
+                    plan.last(),
+                    plan.knownCommitted(),
+                    words(plan.wanted()),
+                    writes() ? "yes" : "no");
+        }
+        console.print(Answer.of(Map.of("groups", plans.stream().map(Plan::json).toList()), table));
+        if (!missing.isEmpty()) {
+            console.output()
+                    .remark("this node has no replica of " + String.join(", ", missing)
+                            + "; recover each on another node, or restore a backup");
+        }
+    }
+
+    /** A folder that cannot be read may have the only replica, so it does not count as missing. */
+    private Set<String> missingGroups(List<Plan> plans, NodeConfig config) {
+        Set<String> missing = new TreeSet<>(shards(config));
+        missing.add(config.settings().group());
+        plans.forEach(plan -> missing.remove(plan.options().group()));
+        List<String> unreadable = missing.stream().filter(data::hasEntry).toList();
+        if (!unreadable.isEmpty()) {
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
+                    "nothing was changed: the folders " + unreadable + " are empty, unreadable, or of other groups",
+                    "check their mounts and permissions; to recover without them, move them away");
+        }
+        return missing;
+    }
+
+    private static List<String> shards(NodeConfig config) {
+        return ShardSettings.of(config).groups();
+    }
+
+    private static Plan plan(Disk disk, NodeConfig config) {
+        Settings settings = config.settings();
+        try (FolderCheck found = FolderCheck.of(disk)) {
+            String group = found.identity().group();
+            // A shard begins again on this node alone. Its leader then adds the other nodes by itself.
+            boolean isShard = shards(config).contains(group);
+            Plan plan = new Plan(
+                    disk,
+                    options(settings, isShard ? group : settings.group()),
+                    isShard ? Configuration.of(Map.of(settings.nodeId(), settings.address())) : settings.bootstrap(),
+                    found.last(),
+                    found.knownCommitted(),
+                    new LinkedHashMap<>(),
+                    new TextTable("WHAT", "FOUND"));
+            requireUsable(found, plan.options());
+            describe(found, plan.wanted(), plan.json(), plan.details());
+            return plan;
+        }
+    }
+
+    private boolean writes() {
+        return accepted && !dryRun;
+    }
+
+    private void carryOut(List<Plan> plans, NodeConfig config, Console console) {
+        plans.forEach(plan -> plan.json().put("changed", writes()));
+        if (!writes()) {
+            return;
+        }
+        int level = formatLevel(config.settings(), console);
+        for (Plan plan : plans) {
+            EntryId entry = ForcedConfiguration.recover(
+                    plan.disk(), plan.options(), plan.wanted().atFormatLevel(level));
+            plan.json().put("entry", entry.index());
+            plan.json().put("entryTerm", entry.term());
+            plan.details().row("done", "the new members are entry " + entry);
+        }
     }
 
     private static NodeConfig configuration(Console console) {
@@ -123,6 +216,13 @@ public final class Recover extends OfflineVerb {
 
     /** An empty folder has nothing to recover, and no other member could refill a damaged state on disk. */
     private static void requireUsable(FolderCheck found, StorageOptions options) {
+        String group = found.identity().group();
+        if (!group.equals(options.group())) {
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
+                    "nothing was changed: " + found + " has the group " + group + ", which --config does not declare",
+                    "keep raft.shards and raft.group as they were in the node's configuration");
+        }
         found.requireOwner(options);
         if (found.last().index() == 0 && found.history().settled()) {
             throw new Failure(

@@ -100,8 +100,8 @@ public record ClusterChecks(
                         Kind.ALARM,
                         "cluster",
                         "only " + replicas + " of " + shard.set().replicas() + " replicas are placed",
-                        "start or drain the nodes that client.sh shard list names as missing;"
-                                + " otherwise add members, and run client.sh shard balance"));
+                        "start the nodes that client.sh shard list names as missing;"
+                                + " if there are none or they are lost, add members and run client.sh shard balance"));
     }
 
     /** Shards share a line if one next step helps them all. A command that names a shard keeps its own line. */
