@@ -48,8 +48,8 @@ final class ShardGrowth implements Callable<Integer> {
     @Option(
             names = "--warmup",
             paramLabel = "S",
-            description = "Seconds of load without a limit, for each node of a cluster; default: 20.")
-    private int warmup = 20;
+            description = "Seconds of load without a limit, for each node of a cluster; default: 40.")
+    private int warmup = 40;
 
     @Option(names = "--seconds", paramLabel = "S", description = "How long each turn measures; default: 8.")
     private int seconds = 8;
