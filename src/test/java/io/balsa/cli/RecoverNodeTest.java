@@ -75,7 +75,7 @@ final class RecoverNodeTest {
         Path link = Files.createSymbolicLink(top.resolve("link"), node.resolve("a-0.moved"));
         Files.move(node.resolve("a-0"), top.resolve("unmounted"));
         Files.move(link, node.resolve("a-0"));
-        assertThat(recover(node, SHARDS, ACCEPT).err()).contains("nothing was changed", "[a-0]", "mounted");
+        assertThat(recover(node, SHARDS, ACCEPT).err()).contains("nothing was changed", "[a-0]", "mounts");
         Files.move(top.resolve("unmounted"), node.resolve("a-0.moved"));
         assertThat(recovered()).isEmpty();
 
