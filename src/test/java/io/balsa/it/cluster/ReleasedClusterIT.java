@@ -175,11 +175,12 @@ final class ReleasedClusterIT {
     }
 
     private void assertTold() throws Exception {
+        String advice = "a larger raft.quota, which all its groups share";
         for (String id : httpPorts.keySet()) {
             String alarm = id + " raises the alarm quota-exceeded";
             log.await(alarm);
             assertThat(log.all())
-                    .anySatisfy(line -> assertThat(line).contains(alarm).endsWith("raft.quota"));
+                    .anySatisfy(line -> assertThat(line).contains(alarm).endsWith(advice));
         }
         assertThat(new String(verb("diagnose").out(), StandardCharsets.UTF_8)).contains("quota-exceeded");
         InProcessClient.Ended refused = verb("put", "refused-key", "v");
