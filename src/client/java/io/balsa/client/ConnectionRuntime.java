@@ -181,9 +181,7 @@ public final class ConnectionRuntime {
      */
     public Connection ofShard(Target shard, ShardSet set) {
         RequestQueue queue =
-                new RequestQueue(ShardConnections.dividedBy(requestQueue.settings(), set.count()), System::nanoTime);
-        queue.setTarget(shard);
-        queue.gathering().follow(requestQueue.gathering());
+                requestQueue.forShard(shard, ShardConnections.dividedBy(requestQueue.settings(), set.count()));
         ConnectionRuntime child =
                 borrowing(transport.forShard(shard, queue), queue).runtime();
         child.transport.ended().thenRun(child::endRequests);

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A lock-free queue through which any number of threads pass commands and queries to one {@link Transport}.
@@ -41,7 +42,7 @@ public final class RequestQueue {
     private final CallGathering gathering = new CallGathering(CallGathering.LONGEST, this::wakeIfNeeded);
     private volatile Target target = new Target("", "");
     private volatile Runnable waker = () -> {};
-    private volatile String closedReason = IN_ORDER;
+    private volatile Supplier<String> closedReason = () -> IN_ORDER;
     private volatile boolean closingInOrder;
 
     /**
@@ -51,6 +52,15 @@ public final class RequestQueue {
         this.settings = settings;
         this.nanos = nanos;
         this.timeout = settings.timeout().toNanos();
+    }
+
+    /** Returns the queue for the client of a shard. It ends with this client, and so for the same reason. */
+    RequestQueue forShard(Target shard, ClientSettings ofShard) {
+        RequestQueue child = new RequestQueue(ofShard, nanos);
+        child.target = shard;
+        child.closedReason = this::closedReason;
+        child.gathering.follow(gathering);
+        return child;
     }
 
     /** Applies a command exactly once; see {@link Connection#submit(byte[])}. */
@@ -198,16 +208,16 @@ public final class RequestQueue {
 
     /** Sets the reason with which requests fail after the client has ended. */
     public void setClosedReason(String reason) {
-        closedReason = reason;
+        closedReason = () -> reason;
     }
 
     public String closedReason() {
-        return closedReason;
+        return closedReason.get();
     }
 
     /** Notes that the program closes the client, unless the client has ended or failed already. */
     public void beginOrderlyClose() {
-        if (newest.get() != CLOSED && closedReason.equals(IN_ORDER)) {
+        if (newest.get() != CLOSED && closedReason().equals(IN_ORDER)) {
             closingInOrder = true;
         }
     }
@@ -224,7 +234,7 @@ public final class RequestQueue {
         closeInto(left);
         for (Call call : left.takeAll()) {
             release(call.cost());
-            call.answer(new Outcome.Unavailable<>(closedReason));
+            call.answer(new Outcome.Unavailable<>(closedReason()));
         }
     }
 
@@ -265,7 +275,7 @@ public final class RequestQueue {
             waker.run();
         } else if (before == CLOSED) {
             release(call.cost());
-            call.answer(new Outcome.Unavailable<>(closedReason));
+            call.answer(new Outcome.Unavailable<>(closedReason()));
         }
     }
 
