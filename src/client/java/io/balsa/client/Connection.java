@@ -47,7 +47,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     /**
      * Opens a connection with the default settings, to whichever cluster these nodes belong to. The actor client
-     * learns the other members from the first answer.
+     * learns the other members from the first answer, and later ones while it is in use.
      *
      * @param nodes {@code host:port} of at least one node, as in {@code raft.peers}; or {@code http://host:port} or
      *     {@code https://host:port} of a load balancer, or of all nodes that the client may use

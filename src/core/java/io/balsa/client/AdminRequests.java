@@ -18,6 +18,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ShardStatus;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,6 +30,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class AdminRequests implements RequestDispatcher.Context {
     /** How long the client waits for an answer when it asks a server for the leader. */
     private static final long LEADER_TIMEOUT = Duration.ofSeconds(15).toNanos();
+
+    /** A client whose requests are all answered needs no status. It asks this often, to learn of new members. */
+    private static final long MEMBERS_INTERVAL = Duration.ofSeconds(10).toNanos();
 
     /** The messages of the questions that are {@link AdminQuestion#isRepeatable repeatable}. */
     private static final Set<Class<? extends AdminRequest>> REPEATABLE = Set.of(
@@ -46,7 +50,9 @@ final class AdminRequests implements RequestDispatcher.Context {
     private final PendingAdminChanges changes;
     private final Set<Endpoint> asked = new LinkedHashSet<>();
     private Target target;
-    private boolean learnsMembers;
+    private Optional<Consumer<List<String>>> memberListener = Optional.empty();
+    private List<String> members = List.of();
+    private long membersAt;
 
     /**
      * The actors that receive answers.
@@ -141,8 +147,9 @@ final class AdminRequests implements RequestDispatcher.Context {
         }
     }
 
-    void learnMembers() {
-        learnsMembers = true;
+    /** From now on the client also uses the members that servers name, and tells the listener when they change. */
+    void learnMembers(Consumer<List<String>> listener) {
+        memberListener = Optional.of(listener);
     }
 
     void onReply(AdminReply reply) {
@@ -154,6 +161,9 @@ final class AdminRequests implements RequestDispatcher.Context {
     void tick() {
         changes.tick(nanos());
         pendingAdminRequests.tick(nanos());
+        if (!members.isEmpty() && nanos() - membersAt >= MEMBERS_INTERVAL) {
+            endpoints.leader(nanos()).or(() -> endpoints.anyServer(nanos())).ifPresent(this::askWhoLeads);
+        }
     }
 
     boolean isIdle() {
@@ -197,8 +207,8 @@ final class AdminRequests implements RequestDispatcher.Context {
 
     private void onStatus(Endpoint endpoint, AdminReply.Status status) {
         endpoint.setAbsent(status.role().equals(ShardStatus.ABSENT));
-        if (learnsMembers || endpoint.isAbsent()) {
-            status.peers().forEach(peer -> endpoints.at(peer.address()));
+        if (memberListener.isPresent() || endpoint.isAbsent()) {
+            onMembers(status.peers().stream().map(AdminReply.Peer::address).toList());
         }
         if (status.leader().equals(Optional.of(status.node()))) {
             endpoints.leadershipClaimed(endpoint, status.term(), status.quorum());
@@ -206,6 +216,15 @@ final class AdminRequests implements RequestDispatcher.Context {
             Optional<String> named = status.leader().flatMap(leader -> address(status, leader));
             named.ifPresent(address -> endpoints.leaderFollowed(address, status.term()));
             endpoints.leadershipDenied(endpoint, named, nanos());
+        }
+    }
+
+    private void onMembers(List<String> named) {
+        named.forEach(endpoints::at);
+        membersAt = nanos();
+        if (memberListener.isPresent() && !named.isEmpty() && !named.equals(members)) {
+            members = named;
+            memberListener.get().accept(named);
         }
     }
 

@@ -60,6 +60,7 @@ final class ClientActor {
 
     private final TimerScheduler<Command> timers;
     private final RequestQueue requestQueue;
+    private final Endpoints<ActorEndpoint> endpoints;
     private final RequestDispatcher dispatcher;
     private final AdminRequests adminRequests;
     private final ClientSubscriptions subscriptions;
@@ -76,14 +77,14 @@ final class ClientActor {
         this.sendSignal = new SendSignal(() -> self.tell(Signal.SEND));
         ActorRef<Object> bulk = context.spawn(receiveLarge(self), BULK);
         Client client = new Client(context.messageAdapter(ClientReply.class, Replied::new), bulk.narrow());
-        Endpoints<ActorEndpoint> endpoints = new Endpoints<>(
+        this.endpoints = new Endpoints<>(
                 address -> new ActorEndpoint(address, setup.dialer().dial(address, context), client));
         endpoints.configure(setup.endpoints());
         AdminRequests.Inbound inbound =
                 new AdminRequests.Inbound(context.messageAdapter(AdminReply.class, AdminReplied::new), bulk.narrow());
         this.adminRequests = new AdminRequests(setup, endpoints, inbound);
-        if (setup.dialer() instanceof ShardClients.ShardDialer) {
-            adminRequests.learnMembers();
+        if (setup.dialer() instanceof ShardClients.ShardDialer shard) {
+            adminRequests.learnMembers(shard::share);
             endpoints.searchReplicas();
         }
         this.subscriptions = new ClientSubscriptions(context, timers, endpoints, client, adminRequests);
@@ -135,7 +136,8 @@ final class ClientActor {
                 .onMessage(LearnMembers.class, this::onLearnMembers)
                 .onMessage(OfSubscription.class, this::onSubscriptionEvent)
                 .onMessage(RaftClient.ConnectionClosed.class, this::onConnectionClosed)
-                .onMessage(RaftClient.OpenShard.class, this::toShardClients)
+                .onMessage(RaftClient.NodesKnown.class, this::onNodesKnown)
+                .onMessage(RaftClient.OpenShard.class, this::onOpenShard)
                 .onMessage(RaftClient.ToShard.class, this::toShardClients)
                 .onSignal(PostStop.class, this::onStop);
     }
@@ -278,8 +280,19 @@ final class ClientActor {
     }
 
     private Behavior<Command> onLearnMembers(LearnMembers request) {
-        adminRequests.learnMembers();
+        adminRequests.learnMembers(
+                members -> shardClients.ifPresent(child -> child.tell(new RaftClient.NodesKnown(members))));
         return Behaviors.same();
+    }
+
+    private Behavior<Command> onNodesKnown(RaftClient.NodesKnown known) {
+        known.addresses().forEach(endpoints::at);
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onOpenShard(RaftClient.OpenShard open) {
+        toShardClients(new RaftClient.NodesKnown(subscriptions.servers()));
+        return toShardClients(open);
     }
 
     private Behavior<Command> onConnectionClosed(RaftClient.ConnectionClosed closed) {
@@ -297,9 +310,7 @@ final class ClientActor {
 
     private ActorRef<Command> spawnShardClients(ActorContext<Command> context, Setup setup) {
         ActorRef<Command> child = context.spawn(
-                ShardClients.create(setup, subscriptions.servers()),
-                ShardClients.NAME,
-                DispatcherSelector.sameAsParent());
+                ShardClients.create(setup, context.getSelf()), ShardClients.NAME, DispatcherSelector.sameAsParent());
         context.watch(child);
         return child;
     }

@@ -159,6 +159,9 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     /** From now on the client also uses the members that servers name. */
     record LearnMembers() implements Command {}
 
+    /** The addresses of nodes that another client of the same connection knows. */
+    record NodesKnown(List<String> addresses) implements Command {}
+
     /** Starts a client for a shard below this one. It ends with this one. */
     record OpenShard(Target shard, RequestQueue queue) implements Command {}
 

@@ -1,29 +1,40 @@
 package io.balsa.client;
 
 import io.balsa.client.link.Dialer;
+import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.LocalLink;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The child of a client actor that is the parent of its clients for shards. */
+/**
+ * The child of a client actor that is the parent of its clients for shards. Any node can say where a shard is, so all
+ * these clients use each node that one of them knows: an idle one has heard nothing while the nodes were replaced.
+ */
 final class ShardClients {
     /** {@code large-message-destinations} has patterns for the actors below this name. */
     static final String NAME = "shards";
 
     private final ActorContext<RaftClient.Command> context;
     private final RaftClient.Setup parent;
-    private final List<String> nodes;
+    private final ActorRef<RaftClient.Command> ofMain;
+    private final Set<String> nodes = new LinkedHashSet<>();
     private final Map<RequestQueue, ActorRef<RaftClient.Command>> clients = new HashMap<>();
 
-    record ShardDialer(Dialer dialer) implements Dialer {
+    record ShardDialer(Dialer dialer, ActorRef<RaftClient.Command> allClients) implements Dialer {
+        void share(List<String> addresses) {
+            allClients.tell(new RaftClient.NodesKnown(addresses));
+        }
+
         @Override
         public Target target(Target configured) {
             return dialer.target(configured);
@@ -37,18 +48,19 @@ final class ShardClients {
         }
     }
 
-    private ShardClients(ActorContext<RaftClient.Command> context, RaftClient.Setup parent, List<String> nodes) {
+    private ShardClients(
+            ActorContext<RaftClient.Command> context, RaftClient.Setup parent, ActorRef<RaftClient.Command> ofMain) {
         this.context = context;
         this.parent = parent;
-        this.nodes = nodes;
+        this.ofMain = ofMain;
     }
 
-    /** @param nodes any of them says where a shard is */
-    static Behavior<RaftClient.Command> create(RaftClient.Setup parent, List<String> nodes) {
+    static Behavior<RaftClient.Command> create(RaftClient.Setup parent, ActorRef<RaftClient.Command> ofMain) {
         return Behaviors.setup(context -> {
-            ShardClients clients = new ShardClients(context, parent, nodes);
+            ShardClients clients = new ShardClients(context, parent, ofMain);
             return Behaviors.receive(RaftClient.Command.class)
                     .onMessage(RaftClient.OpenShard.class, clients::onOpen)
+                    .onMessage(RaftClient.NodesKnown.class, clients::onNodesKnown)
                     .onMessage(RaftClient.ToShard.class, clients::pass)
                     .onMessage(RaftClient.ConnectionClosed.class, clients::passToAll)
                     .build();
@@ -58,16 +70,27 @@ final class ShardClients {
     private Behavior<RaftClient.Command> onOpen(RaftClient.OpenShard open) {
         RaftClient.Setup setup = new RaftClient.Setup(
                 open.shard(),
-                nodes,
+                List.copyOf(nodes),
                 open.queue().settings(),
                 parent.nanos(),
-                new ShardDialer(parent.dialer()),
+                new ShardDialer(parent.dialer(), context.getSelf()),
                 parent.numbers());
         ActorRef<RaftClient.Command> client = context.spawn(
                 RaftClient.create(setup, open.queue()), "client-" + clients.size(), DispatcherSelector.sameAsParent());
         context.watch(client);
         clients.put(open.queue(), client);
         return Behaviors.same();
+    }
+
+    private Behavior<RaftClient.Command> onNodesKnown(RaftClient.NodesKnown known) {
+        if (!nodes.addAll(known.addresses())) {
+            return Behaviors.same();
+        }
+        while (nodes.size() > Endpoints.MOST) {
+            nodes.remove(nodes.iterator().next());
+        }
+        ofMain.tell(known);
+        return passToAll(known);
     }
 
     private Behavior<RaftClient.Command> pass(RaftClient.ToShard message) {

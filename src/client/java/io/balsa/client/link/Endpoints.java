@@ -25,7 +25,7 @@ public final class Endpoints<E extends Endpoint> {
      * Largest number of servers to remember. It is more than any cluster has members, and limits memory if servers name
      * wrong addresses. A further one takes the place of the server that has not been named for the longest time.
      */
-    static final int MOST = 64;
+    public static final int MOST = 64;
 
     /** How many redirects in a row a client follows before it asks all servers. */
     static final int MOST_REDIRECTS = 3;
