@@ -35,8 +35,7 @@ final class DataOption {
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "The data folder of a stopped node, raft.data-dir/NODE/GROUP, or a parent folder that"
-                    + " contains only one.")
+            description = "The data folder of a stopped node, raft.data-dir/NODE/GROUP, or a parent folder.")
     private Path folder;
 
     /**

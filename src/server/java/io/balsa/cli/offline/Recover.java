@@ -6,26 +6,16 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.config.ShardSettings;
-import io.balsa.model.Configuration;
-import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Scope;
-import io.balsa.show.Answer;
 import io.balsa.show.Console;
 import io.balsa.show.Covers;
-import io.balsa.show.TextTable;
 import io.balsa.storage.Disk;
-import io.balsa.storage.StorageOptions;
-import io.balsa.storage.offline.FolderCheck;
-import io.balsa.storage.offline.ForcedConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,34 +47,24 @@ public final class Recover extends OfflineVerb {
     @Option(names = "--dry-run", description = "Only shows what would be lost and kept.")
     private boolean dryRun;
 
-    /** A folder that has been checked, its new members, and the report on it. */
-    private record Plan(
-            Disk disk,
-            StorageOptions options,
-            Configuration wanted,
-            EntryId last,
-            long knownCommitted,
-            Map<String, Object> json,
-            TextTable details) {}
-
     @Override
     void run(Console console) {
         NodeConfig config = configuration(console);
-        List<Disk> groups = data.groupsOfNode(console);
-        if (groups.isEmpty()) {
+        List<Disk> folders = data.groupsOfNode(console);
+        if (folders.isEmpty()) {
             recoverGroup(config, console);
         } else {
-            recoverNode(groups, config, console);
+            recoverNode(folders, config, console);
         }
         requireConsent();
     }
 
     private void recoverGroup(NodeConfig config, Console console) {
-        Plan plan = plan(data.disk(console), config);
-        carryOut(List.of(plan), config, console);
-        console.print(Answer.of(plan.json(), plan.details()));
+        GroupRecovery group = GroupRecovery.check(data.disk(console), config);
+        carryOut(List.of(group), config, console);
+        console.print(group.report());
         Path node = data.nodeFolder();
-        if (plan.options().group().equals(config.settings().group())
+        if (group.name().equals(config.settings().group())
                 && shards(config).stream().map(node::resolve).anyMatch(Files::isDirectory)) {
             console.output()
                     .remark("this leaves out the shards in " + node + "; if no other node has survived, use --data "
@@ -93,25 +73,17 @@ public final class Recover extends OfflineVerb {
     }
 
     /** Checks all folders before it changes any. */
-    private void recoverNode(List<Disk> groups, NodeConfig config, Console console) {
+    private void recoverNode(List<Disk> folders, NodeConfig config, Console console) {
         if (config.settings().bootstrap().members().size() > 1) {
             throw Failure.usage(
                     "raft.peers has other nodes, which may have more of a shard than this one",
                     "if only this node has survived, remove them; otherwise name one group's folder in --data");
         }
-        List<Plan> plans = groups.stream().map(disk -> plan(disk, config)).toList();
-        Set<String> missing = missingGroups(plans, config);
-        carryOut(plans, config, console);
-        TextTable table = new TextTable("GROUP", "KEPT UP TO", "KNOWN COMMITTED", "MEMBERS AFTER", "CHANGED");
-        for (Plan plan : plans) {
-            table.row(
-                    plan.options().group(),
-                    plan.last(),
-                    plan.knownCommitted(),
-                    words(plan.wanted()),
-                    writes() ? "yes" : "no");
-        }
-        console.print(Answer.of(Map.of("groups", plans.stream().map(Plan::json).toList()), table));
+        List<GroupRecovery> groups =
+                folders.stream().map(disk -> GroupRecovery.check(disk, config)).toList();
+        Set<String> missing = missingGroups(groups, config);
+        carryOut(groups, config, console);
+        console.print(GroupRecovery.summary(groups));
         if (!missing.isEmpty()) {
             console.output()
                     .remark("this node has no replica of " + String.join(", ", missing)
@@ -120,10 +92,10 @@ public final class Recover extends OfflineVerb {
     }
 
     /** A folder that cannot be read may have the only replica, so it does not count as missing. */
-    private Set<String> missingGroups(List<Plan> plans, NodeConfig config) {
+    private Set<String> missingGroups(List<GroupRecovery> groups, NodeConfig config) {
         Set<String> missing = new TreeSet<>(shards(config));
         missing.add(config.settings().group());
-        plans.forEach(plan -> missing.remove(plan.options().group()));
+        groups.forEach(group -> missing.remove(group.name()));
         List<String> unreadable = missing.stream().filter(data::hasEntry).toList();
         if (!unreadable.isEmpty()) {
             throw new Failure(
@@ -138,42 +110,10 @@ public final class Recover extends OfflineVerb {
         return ShardSettings.of(config).groups();
     }
 
-    private static Plan plan(Disk disk, NodeConfig config) {
-        Settings settings = config.settings();
-        try (FolderCheck found = FolderCheck.of(disk)) {
-            String group = found.identity().group();
-            // A shard begins again on this node alone. Its leader then adds the other nodes by itself.
-            boolean isShard = shards(config).contains(group);
-            Plan plan = new Plan(
-                    disk,
-                    options(settings, isShard ? group : settings.group()),
-                    isShard ? Configuration.of(Map.of(settings.nodeId(), settings.address())) : settings.bootstrap(),
-                    found.last(),
-                    found.knownCommitted(),
-                    new LinkedHashMap<>(),
-                    new TextTable("WHAT", "FOUND"));
-            requireUsable(found, plan.options());
-            describe(found, plan.wanted(), plan.json(), plan.details());
-            return plan;
-        }
-    }
-
-    private boolean writes() {
-        return accepted && !dryRun;
-    }
-
-    private void carryOut(List<Plan> plans, NodeConfig config, Console console) {
-        plans.forEach(plan -> plan.json().put("changed", writes()));
-        if (!writes()) {
-            return;
-        }
-        int level = formatLevel(config.settings(), console);
-        for (Plan plan : plans) {
-            EntryId entry = ForcedConfiguration.recover(
-                    plan.disk(), plan.options(), plan.wanted().atFormatLevel(level));
-            plan.json().put("entry", entry.index());
-            plan.json().put("entryTerm", entry.term());
-            plan.details().row("done", "the new members are entry " + entry);
+    private void carryOut(List<GroupRecovery> groups, NodeConfig config, Console console) {
+        if (accepted && !dryRun) {
+            int level = formatLevel(config.settings(), console);
+            groups.forEach(group -> group.carryOut(level));
         }
     }
 
@@ -201,71 +141,6 @@ public final class Recover extends OfflineVerb {
         console.output()
                 .remark("raft.format-level is below 4, so older data begins no generation, and fences may repeat");
         return FormatLevel.FIRST;
-    }
-
-    private static StorageOptions options(Settings settings, String group) {
-        return new StorageOptions(
-                settings.clusterId(),
-                group,
-                settings.nodeId(),
-                true,
-                settings.storage().segmentBytes(),
-                settings.storage().reuseBytes(),
-                () -> 0);
-    }
-
-    /** An empty folder has nothing to recover, and no other member could refill a damaged state on disk. */
-    private static void requireUsable(FolderCheck found, StorageOptions options) {
-        String group = found.identity().group();
-        if (!group.equals(options.group())) {
-            throw new Failure(
-                    ClientExitCode.UNSAFE,
-                    "nothing was changed: " + found + " has the group " + group + ", which --config does not declare",
-                    "keep raft.shards and raft.group as they were in the node's configuration");
-        }
-        found.requireOwner(options);
-        if (found.last().index() == 0 && found.history().settled()) {
-            throw new Failure(
-                    ClientExitCode.UNSAFE,
-                    "nothing was changed: " + found + " has no log, but its node has heard of a cluster with one",
-                    "check that its volume is mounted, or recover a node that still has its data");
-        }
-        found.storeFiles();
-    }
-
-    private static void describe(FolderCheck found, Configuration after, Map<String, Object> json, TextTable table) {
-        Configuration before = found.configuration().map(Map.Entry::getValue).orElse(after);
-        Set<Object> forgotten = new TreeSet<>(found.hardState().storageIds().keySet());
-        json.put("folder", found.toString());
-        json.put("lastIndex", found.last().index());
-        json.put("lastTerm", found.last().term());
-        json.put("term", found.hardState().currentTerm());
-        json.put("membersBefore", before.members());
-        json.put("membersAfter", after.members());
-        json.put("forgotten", forgotten);
-        json.put("tornTail", found.tornTail());
-        table.row("folder", found)
-                .row(
-                        "kept",
-                        "every entry of this disk, in log and snapshot, up to " + found.last() + ", committed or not")
-                .row(
-                        "known committed",
-                        "up to " + found.knownCommitted() + "; all later entries will count as committed too")
-                .row("lost", "entries that other nodes had acknowledged and this disk does not have")
-                .row(
-                        "torn tail",
-                        found.tornTail().map(tail -> "cut at " + tail.file()).orElse("none"))
-                .row("given up", "the history " + found.history().describe() + "; its other nodes need empty folders")
-                .row("members before", words(before))
-                .row("members after", words(after))
-                .row("ended", "all sessions with their locks, from format level 4 on")
-                .row("forgotten", "the disks of " + forgotten);
-    }
-
-    private static String words(Configuration members) {
-        return members.members().keySet().stream()
-                .map(node -> node + (members.isVoter(node) ? "" : " (learner)"))
-                .collect(Collectors.joining(", "));
     }
 
     private static Failure usage(String message) {

@@ -101,7 +101,8 @@ public record ClusterChecks(
                         "cluster",
                         "only " + replicas + " of " + shard.set().replicas() + " replicas are placed",
                         "start the nodes that client.sh shard list names as missing;"
-                                + " if there are none or they are lost, add members and run client.sh shard balance"));
+                                + " if they are lost, add members and run client.sh shard drain on the lost ones;"
+                                + " if there are none, add members and run client.sh shard balance"));
     }
 
     /** Shards share a line if one next step helps them all. A command that names a shard keeps its own line. */

@@ -71,6 +71,7 @@ final class ShardedNodesIT {
         nodes.close();
         threeNodesRestore(backup);
         aShardIsRecovered();
+        theOnlySurvivorIsRecovered();
     }
 
     /**
@@ -236,6 +237,29 @@ final class ShardedNodesIT {
 
         awaitHealthy();
         assertAllValues();
+    }
+
+    private void theOnlySurvivorIsRecovered() throws Exception {
+        String survivor = "node-1";
+        SET.groups().forEach(group -> verb("--group", group, "verify"));
+        nodes.killAll();
+        nodes.others(survivor).forEach(nodes::forget);
+        nodes.set(survivor, "raft.peers = null\nraft.peers." + survivor + " = \"" + nodes.endpoint(survivor) + "\"");
+
+        String report = verb(
+                "recover",
+                "--config",
+                nodes.conf().resolveSibling(survivor + ".conf").toString(),
+                "--data",
+                nodes.data(survivor).getParent().toString(),
+                "--i-accept-data-loss");
+        nodes.start(survivor);
+
+        assertThat(report).contains("main").contains(SET.groups());
+        for (String key : KEYS) {
+            String path = "/shards/accounts/" + key + "/api/v1/kv/" + key;
+            nodes.await(key + " is served", () -> get(survivor, path).equals("200 of " + key));
+        }
     }
 
     private Connection tunnel() {
