@@ -65,7 +65,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Opens a connection to the cluster that a configuration describes. The configuration of any node will do.
+     * Opens a connection to the cluster that a configuration describes. The configuration of any node will do. The
+     * actor client also learns of members that the configuration lacks.
      *
      * @param config has at least {@code raft.client.endpoints} for HTTP, or else {@code raft.cluster-id} and {@code
      *     raft.peers}; {@code raft.client} and {@code raft.tls} have the settings of the client
@@ -82,7 +83,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Opens a connection from its parts.
+     * Opens a connection from its parts. Besides these nodes it uses the leader, but does not look for other members.
      *
      * @throws IllegalArgumentException when an endpoint is not the address of a node
      * @throws io.balsa.config.BadConfigException listing all problems

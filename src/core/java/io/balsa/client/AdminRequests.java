@@ -31,8 +31,11 @@ final class AdminRequests implements RequestDispatcher.Context {
     /** How long the client waits for an answer when it asks a server for the leader. */
     private static final long LEADER_TIMEOUT = Duration.ofSeconds(15).toNanos();
 
-    /** A client whose requests are all answered needs no status. It asks this often, to learn of new members. */
-    private static final long MEMBERS_INTERVAL = Duration.ofSeconds(10).toNanos();
+    /**
+     * A client whose requests are all answered needs no status. It asks this often to learn of new members: before
+     * {@link Endpoint#answers} ceases to hold for a server that only delivers to subscriptions.
+     */
+    private static final long MEMBERS_INTERVAL = Duration.ofSeconds(5).toNanos();
 
     /** The messages of the questions that are {@link AdminQuestion#isRepeatable repeatable}. */
     private static final Set<Class<? extends AdminRequest>> REPEATABLE = Set.of(
@@ -150,6 +153,7 @@ final class AdminRequests implements RequestDispatcher.Context {
     /** From now on the client also uses the members that servers name, and tells the listener when they change. */
     void learnMembers(Consumer<List<String>> listener) {
         memberListener = Optional.of(listener);
+        membersAt = nanos();
     }
 
     void onReply(AdminReply reply) {
@@ -161,7 +165,11 @@ final class AdminRequests implements RequestDispatcher.Context {
     void tick() {
         changes.tick(nanos());
         pendingAdminRequests.tick(nanos());
-        if (!members.isEmpty() && nanos() - membersAt >= MEMBERS_INTERVAL) {
+        askForMembersIfDue();
+    }
+
+    void askForMembersIfDue() {
+        if (memberListener.isPresent() && nanos() - membersAt >= MEMBERS_INTERVAL) {
             endpoints.leader(nanos()).or(() -> endpoints.anyServer(nanos())).ifPresent(this::askWhoLeads);
         }
     }
@@ -222,7 +230,7 @@ final class AdminRequests implements RequestDispatcher.Context {
     private void onMembers(List<String> named) {
         named.forEach(endpoints::at);
         membersAt = nanos();
-        if (memberListener.isPresent() && !named.isEmpty() && !named.equals(members)) {
+        if (memberListener.isPresent() && !named.equals(members)) {
             members = named;
             memberListener.get().accept(named);
         }

@@ -317,6 +317,7 @@ final class ClientActor {
 
     private Behavior<Command> onSubscriptionEvent(OfSubscription message) {
         subscriptions.onEvent(message.event());
+        adminRequests.askForMembersIfDue();
         return sendPending();
     }
 

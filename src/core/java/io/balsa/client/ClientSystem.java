@@ -40,7 +40,7 @@ final class ClientSystem implements Transport.Actors {
     public Connection open(Config config) {
         ClientConfig client = ClientConfig.ofApplication(config);
         Target target = new Target(client.clusterId(), client.group());
-        return open(List.copyOf(client.members().values()), target, client.config());
+        return open(List.copyOf(client.members().values()), target, client.config(), true);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Subscription;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,7 @@ final class GrowingClusterTest {
 
     private final ActorTestKit kit = ActorTestKit.create(IdleDrivenTime.config());
     private final AtomicLong nanos = new AtomicLong(Duration.ofDays(1).toNanos());
+    private final TestProbe<ClientRequest.Subscribe> subscribed = kit.createTestProbe();
     private final RequestQueue queue = new RequestQueue(SETTINGS, nanos::get);
     private final ActorRef<RaftClient.Command> client = kit.spawn(RaftClient.create(
             new RaftClient.Setup(
@@ -63,6 +66,22 @@ final class GrowingClusterTest {
         leader = SECOND;
 
         assertServed(main);
+    }
+
+    @Test
+    void aSubscriberThatIsAlwaysServedStillLearnsOfTheNode() {
+        client.tell(new RaftClient.LearnMembers());
+        var unused = main.subscribe(1).next(LIMIT);
+        ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
+        members = List.of(FIRST, SECOND);
+        TestProbe<Subscription.Processed> feed = kit.createTestProbe();
+        for (int second = 0; second < 15; second++) {
+            first.subscriber().tell(new Subscription.Deliver(new byte[0], 9, feed.getRef()));
+            feed.receiveMessage(LIMIT);
+            pass(Duration.ofSeconds(1));
+        }
+
+        assertThat(main.runtime().servers()).succeedsWithin(LIMIT).isEqualTo(members);
     }
 
     @Test
@@ -138,6 +157,8 @@ final class GrowingClusterTest {
             question.replyTo().tell(status(question));
         } else if (message instanceof ClientRequest.Query query) {
             query.client().answer(new ClientReply.Queried(query.request(), query.consistency(), 1, new byte[1][0]));
+        } else if (message instanceof ClientRequest.Subscribe request) {
+            subscribed.getRef().tell(request);
         }
     }
 
