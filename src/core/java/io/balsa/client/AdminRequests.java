@@ -92,7 +92,7 @@ final class AdminRequests implements RequestDispatcher.Context {
         if (endpoint.mayBeProbed(now) && asked.add(endpoint)) {
             Inquiry inquiry = new Inquiry(
                     endpoint, now + LEADER_TIMEOUT, this::statusRequest, reply -> onWhoLeads(endpoint, reply));
-            pendingAdminRequests.probe(inquiry, now);
+            pendingAdminRequests.search(inquiry, now);
         }
     }
 

@@ -85,6 +85,20 @@ final class GrowingClusterTest {
     }
 
     @Test
+    void aProgramThatPollsTheNodeIsServedToo() {
+        assertThat(main.admin().nodes().status(FIRST)).succeedsWithin(LIMIT);
+        CompletableFuture<?> read =
+                main.read(new byte[1], Consistency.LINEARIZABLE).toCompletableFuture();
+
+        while (!read.isDone()) {
+            assertThat(main.admin().nodes().status(FIRST)).succeedsWithin(LIMIT);
+            pass(Duration.ofMillis(5));
+        }
+
+        assertThat(read).succeedsWithin(Duration.ZERO);
+    }
+
+    @Test
     void theClientsOfAllGroupsUseANodeThatOneOfThemHasLearnedOf() {
         Connection idle = shard(0);
         Connection used = shard(1);

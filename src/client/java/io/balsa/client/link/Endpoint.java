@@ -213,6 +213,11 @@ public abstract class Endpoint {
         askingSince = probed && now - probedAt < pause(now) + BREAK ? askingSince : now;
         probed = true;
         probedAt = now;
+        owesAnswer(now);
+    }
+
+    /** Records a question that the server should answer at once. It does not delay the next probe. */
+    void owesAnswer(long now) {
         unansweredSince = unanswered == 0 ? now : unansweredSince;
         unanswered++;
     }

@@ -58,6 +58,19 @@ public final class ActorEndpoint extends Endpoint {
         }
     }
 
+    /**
+     * Sends a small request that is not part of the search for the leader. It counts as a probe only if the
+     * server is silent: otherwise a program that polls the server would keep the client from ever finding the leader.
+     */
+    void ask(RaftMessage question, long now) {
+        if (answers(now)) {
+            owesAnswer(now);
+            link.tell(question);
+        } else {
+            probe(question, now);
+        }
+    }
+
     private ClientRequest message(Target target, long number, Request request, Optional<Long> timeoutMillis) {
         if (request instanceof Request.Submit submit) {
             return new ClientRequest.Submit(

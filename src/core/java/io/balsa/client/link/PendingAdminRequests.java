@@ -47,9 +47,19 @@ public final class PendingAdminRequests {
      *
      * @param askedAt the time of the attempt from which the silence of the server counts
      * @param sentAt the time of the last attempt
-     * @param isProbe whether each attempt has a number of its own, so that the client learns how long an answer takes
      */
-    private record Open(Inquiry inquiry, long askedAt, long sentAt, boolean isProbe) {}
+    private record Open(Inquiry inquiry, long askedAt, long sentAt, Kind kind) {
+        /** Whether each attempt has a number of its own, so that the client learns how long an answer takes. */
+        boolean isProbe() {
+            return kind != Kind.QUESTION;
+        }
+    }
+
+    private enum Kind {
+        QUESTION,
+        PROBE,
+        SEARCH
+    }
 
     /** One attempt of a probe, which is identified by the number of its first attempt. */
     private record Attempt(long probe, long sentAt) {}
@@ -72,7 +82,7 @@ public final class PendingAdminRequests {
 
     /** Sends a request at once if the server answers or may be probed; otherwise {@link #tick} sends it later. */
     public void ask(Inquiry inquiry, long now) {
-        begin(new Open(inquiry, now, now, false), now);
+        begin(new Open(inquiry, now, now, Kind.QUESTION), now);
     }
 
     /**
@@ -80,7 +90,12 @@ public final class PendingAdminRequests {
      * answers at once and may answer many times.
      */
     public void probe(Inquiry inquiry, long now) {
-        begin(new Open(inquiry, now, now, true), now);
+        begin(new Open(inquiry, now, now, Kind.PROBE), now);
+    }
+
+    /** Asks for the leader like {@link #probe}. Only this delays the next such question to a server that answers. */
+    public void search(Inquiry inquiry, long now) {
+        begin(new Open(inquiry, now, now, Kind.SEARCH), now);
     }
 
     private void begin(Open asked, long now) {
@@ -96,7 +111,12 @@ public final class PendingAdminRequests {
         if (asked.isProbe()) {
             attempts.put(number, new Attempt(request, now));
         }
-        asked.inquiry().endpoint().probe(asked.inquiry().question().apply(number), now);
+        AdminRequest question = asked.inquiry().question().apply(number);
+        if (asked.kind() == Kind.SEARCH) {
+            asked.inquiry().endpoint().probe(question, now);
+        } else {
+            asked.inquiry().endpoint().ask(question, now);
+        }
     }
 
     /** Passes an answer to its request, if that is still open. */
@@ -141,6 +161,6 @@ public final class PendingAdminRequests {
             return asked;
         }
         send(request, asked.isProbe() ? ++requests : request, asked, now);
-        return new Open(asked.inquiry(), again ? now : asked.askedAt(), now, asked.isProbe());
+        return new Open(asked.inquiry(), again ? now : asked.askedAt(), now, asked.kind());
     }
 }

@@ -70,6 +70,29 @@ final class PendingAdminRequestsTest {
         assertThat(server.answers(now)).isFalse();
     }
 
+    @Test
+    void onlyASearchDelaysTheNextSearchAtAServerThatAnswers() {
+        passes(Duration.ofSeconds(2));
+
+        requests.ask(inquiry(), now);
+        requests.probe(inquiry(), now);
+        assertThat(server.mayBeProbed(now)).isTrue();
+        requests.search(inquiry(), now);
+        assertThat(server.mayBeProbed(now)).isFalse();
+    }
+
+    @Test
+    void allRequestsToASilentServerShareItsPauses() {
+        server.fellSilent();
+        passes(Duration.ofSeconds(2));
+
+        requests.ask(inquiry(), now);
+        requests.ask(inquiry(), now);
+
+        assertThat(sent).hasSize(1);
+        assertThat(server.mayBeProbed(now)).isFalse();
+    }
+
     private Inquiry inquiry() {
         return new Inquiry(
                 server,
