@@ -31,10 +31,7 @@ final class AdminRequests implements RequestDispatcher.Context {
     /** How long the client waits for an answer when it asks a server for the leader. */
     private static final long LEADER_TIMEOUT = Duration.ofSeconds(15).toNanos();
 
-    /**
-     * A client whose requests are all answered needs no status. It asks this often to learn of new members: before
-     * {@link Endpoint#answers} ceases to hold for a server that only delivers to subscriptions.
-     */
+    /** A client whose requests are all answered needs no status. It asks this often to learn of new members. */
     private static final long MEMBERS_INTERVAL = Duration.ofSeconds(5).toNanos();
 
     /** The messages of the questions that are {@link AdminQuestion#isRepeatable repeatable}. */
@@ -165,12 +162,12 @@ final class AdminRequests implements RequestDispatcher.Context {
     void tick() {
         changes.tick(nanos());
         pendingAdminRequests.tick(nanos());
-        askForMembersIfDue();
+        endpoints.leader(nanos()).or(() -> endpoints.anyServer(nanos())).ifPresent(this::askForMembersIfDue);
     }
 
-    void askForMembersIfDue() {
+    void askForMembersIfDue(Endpoint server) {
         if (memberListener.isPresent() && nanos() - membersAt >= MEMBERS_INTERVAL) {
-            endpoints.leader(nanos()).or(() -> endpoints.anyServer(nanos())).ifPresent(this::askWhoLeads);
+            askWhoLeads(server);
         }
     }
 

@@ -286,7 +286,7 @@ final class ClientActor {
     }
 
     private Behavior<Command> onNodesKnown(RaftClient.NodesKnown known) {
-        known.addresses().forEach(endpoints::at);
+        known.addresses().forEach(endpoints::addNode);
         return Behaviors.same();
     }
 
@@ -317,7 +317,6 @@ final class ClientActor {
 
     private Behavior<Command> onSubscriptionEvent(OfSubscription message) {
         subscriptions.onEvent(message.event());
-        adminRequests.askForMembersIfDue();
         return sendPending();
     }
 

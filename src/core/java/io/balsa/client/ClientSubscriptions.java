@@ -91,6 +91,10 @@ final class ClientSubscriptions {
         private OptionalLong generation = OptionalLong.empty();
         private long next;
         private long request;
+
+        /** When the server was found silent; {@link Long#MIN_VALUE} if it has delivered since. */
+        private long silentAt = Long.MIN_VALUE;
+
         private boolean begun;
         private boolean needsServer;
         private boolean lost;
@@ -163,6 +167,7 @@ final class ClientSubscriptions {
         } else if (state != null && !state.processed.toCompletableFuture().isDone()) {
             expectWithin(state, SILENCE); // the server waits for the consumer; another would send a further window
         } else if (state != null) {
+            state.silentAt = state.lost ? Long.MIN_VALUE : adminRequests.nanos();
             resume(state);
         }
     }
@@ -173,6 +178,8 @@ final class ClientSubscriptions {
         }
         state.feed = Optional.of(received.feed());
         state.begun = true;
+        state.silentAt = Long.MIN_VALUE;
+        state.server.ifPresent(adminRequests::askForMembersIfDue);
         if (isInSameGeneration(state, received.delivered())) {
             onEntries(state, received);
         } else {
@@ -281,11 +288,21 @@ final class ClientSubscriptions {
                 .filter(endpoint -> endpoint.answers(adminRequests.nanos())
                         && adminRequests.target().known())
                 .toList();
-        if (answering.isEmpty()) {
-            endpoints.all().forEach(adminRequests::askWhoLeads);
-        } else {
-            unserved.forEach(state -> subscribe(state, answering));
+        for (State state : unserved) {
+            if (answering.stream().allMatch(server -> isInDoubt(state, server))) {
+                endpoints.all().forEach(adminRequests::askWhoLeads);
+            } else {
+                subscribe(state, answering);
+            }
         }
+    }
+
+    /** A silent server counts as answering for some more seconds. The subscription does not wait that long for it. */
+    private boolean isInDoubt(State state, ActorEndpoint server) {
+        return state.server.equals(Optional.of(server))
+                && !server.isLocal()
+                && server.heardAt() < state.silentAt
+                && endpoints.all().size() > 1;
     }
 
     private void subscribe(State state, List<ActorEndpoint> answering) {

@@ -28,10 +28,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** An actor client that was given the only node of a cluster, which then gets a second node and loses the first. */
+/** An actor client that was given the only node of a cluster, which then gets further nodes and loses some. */
 final class GrowingClusterTest {
     private static final String FIRST = "pekko://raft@first:1/user/raft";
     private static final String SECOND = "pekko://raft@second:1/user/raft";
+    private static final String THIRD = "pekko://raft@third:1/user/raft";
     private static final ClientSettings SETTINGS =
             new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false);
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -39,6 +40,7 @@ final class GrowingClusterTest {
     private final ActorTestKit kit = ActorTestKit.create(IdleDrivenTime.config());
     private final AtomicLong nanos = new AtomicLong(Duration.ofDays(1).toNanos());
     private final TestProbe<ClientRequest.Subscribe> subscribed = kit.createTestProbe();
+    private final TestProbe<Subscription.Processed> feed = kit.createTestProbe();
     private final RequestQueue queue = new RequestQueue(SETTINGS, nanos::get);
     private final ActorRef<RaftClient.Command> client = kit.spawn(RaftClient.create(
             new RaftClient.Setup(
@@ -47,6 +49,7 @@ final class GrowingClusterTest {
     private final Connection main = ActorTransport.connection(client, queue);
     private volatile List<String> members = List.of(FIRST);
     private volatile String leader = FIRST;
+    private volatile String follower = "";
 
     @AfterEach
     void stop() {
@@ -74,14 +77,41 @@ final class GrowingClusterTest {
         var unused = main.subscribe(1).next(LIMIT);
         ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
         members = List.of(FIRST, SECOND);
-        TestProbe<Subscription.Processed> feed = kit.createTestProbe();
-        for (int second = 0; second < 15; second++) {
-            first.subscriber().tell(new Subscription.Deliver(new byte[0], 9, feed.getRef()));
-            feed.receiveMessage(LIMIT);
-            pass(Duration.ofSeconds(1));
-        }
+
+        deliver(first, 15);
 
         assertThat(main.runtime().servers()).succeedsWithin(LIMIT).isEqualTo(members);
+    }
+
+    @Test
+    void aSubscriberOfAFollowerLearnsOfNodesAfterTheLeaderHasGone() {
+        members = List.of(FIRST, SECOND);
+        leader = SECOND;
+        follower = FIRST;
+        client.tell(new RaftClient.LearnMembers());
+        assertServed(main);
+        var unused = main.subscribe(1).next(LIMIT);
+        ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
+        deliver(first, 15);
+
+        members = List.of(FIRST, THIRD);
+        leader = THIRD;
+        deliver(first, 15);
+
+        assertThat(main.runtime().servers()).succeedsWithin(LIMIT).isEqualTo(List.of(FIRST, SECOND, THIRD));
+    }
+
+    @Test
+    void aBusySubscriberLeavesAFrozenNodeAfterTheFirstSilence() {
+        members = List.of(FIRST, SECOND);
+        client.tell(new RaftClient.LearnMembers());
+        var unused = main.subscribe(1).next(LIMIT);
+        deliver(subscribed.receiveMessage(LIMIT), 12);
+
+        leader = SECOND;
+        pass(ClientSubscriptions.SILENCE);
+
+        assertThat(subscribed.receiveMessage(LIMIT).from()).isOne();
     }
 
     @Test
@@ -140,6 +170,16 @@ final class GrowingClusterTest {
                 .withMessageContaining("the node has failed");
     }
 
+    /** Sends a delivery each second. The subscription is not idle, because the commit index is ahead of it. */
+    private void deliver(ClientRequest.Subscribe subscription, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            pass(Duration.ofSeconds(1));
+            subscription.subscriber().tell(new Subscription.Deliver(new byte[0], 9, feed.getRef()));
+            feed.receiveMessage(LIMIT);
+            assertThat(main.runtime().servers()).as("the delivery is handled").succeedsWithin(LIMIT);
+        }
+    }
+
     private Connection shard(int number) {
         ShardSet set = new ShardSet("wallets", 3, 3);
         return main.runtime().ofShard(new Target("shop", set.group(number)), set);
@@ -160,15 +200,17 @@ final class GrowingClusterTest {
         ManualTime.get(kit.system()).timePasses(time);
     }
 
-    /** Only the leader answers. */
     private Link link(String node) {
-        return message ->
-                Optional.of(message).filter(any -> node.equals(leader)).ifPresent(this::answer);
+        return message -> {
+            if (node.equals(leader) || node.equals(follower)) {
+                answer(node, message);
+            }
+        };
     }
 
-    private void answer(RaftMessage message) {
+    private void answer(String node, RaftMessage message) {
         if (message instanceof AdminRequest.GetStatus question) {
-            question.replyTo().tell(status(question));
+            question.replyTo().tell(status(node, question));
         } else if (message instanceof ClientRequest.Query query) {
             query.client().answer(new ClientReply.Queried(query.request(), query.consistency(), 1, new byte[1][0]));
         } else if (message instanceof ClientRequest.Subscribe request) {
@@ -176,17 +218,17 @@ final class GrowingClusterTest {
         }
     }
 
-    private AdminReply.Status status(AdminRequest.GetStatus question) {
+    private AdminReply.Status status(String node, AdminRequest.GetStatus question) {
         List<AdminReply.Peer> peers = members.stream()
-                .map(node -> new AdminReply.Peer(node, node, true, false, 1, 1, 0, 0, ""))
+                .map(peer -> new AdminReply.Peer(peer, peer, true, false, 1, 1, 0, 0, ""))
                 .toList();
         return new AdminReply.Status(
                 question.request(),
                 "shop",
                 question.target().group(),
-                leader,
-                "Leader",
-                members.indexOf(leader) + 1,
+                node,
+                node.equals(leader) ? "Leader" : "Follower",
+                List.of(FIRST, SECOND, THIRD).indexOf(leader) + 1,
                 Optional.empty(),
                 Optional.of(leader),
                 true,

@@ -82,6 +82,15 @@ public final class Endpoints<E extends Endpoint> {
         return known.get(address);
     }
 
+    /** Remembers a node of the cluster. The client of a shard asks a new one before it counts on a replica there. */
+    public void addNode(String address) {
+        boolean mayLackGroup = isOfShard && !known.containsKey(address);
+        E node = at(address);
+        if (mayLackGroup) {
+            node.setAbsent(true);
+        }
+    }
+
     private void makeRoom() {
         if (known.size() >= MOST) {
             String oldest = learned.stream()

@@ -48,6 +48,17 @@ final class EndpointsTest {
                 .contains("configured", "leader");
     }
 
+    @Test
+    void aFurtherNodeGetsNoQueryForAShardThatItMayLack() {
+        endpoints.searchReplicas();
+        endpoints.at("replica").onHeard(0);
+
+        endpoints.addNode("replica");
+        endpoints.addNode("other");
+
+        assertThat(endpoints.all()).map(Endpoint::isAbsent).containsExactly(false, true);
+    }
+
     private void learn(int from, int to) {
         IntStream.range(from, to).forEach(number -> endpoints.at("s" + number));
     }

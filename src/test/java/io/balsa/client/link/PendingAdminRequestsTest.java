@@ -82,6 +82,13 @@ final class PendingAdminRequestsTest {
     }
 
     @Test
+    void anUnansweredRequestOfACallerIsEvidenceOfSilence() {
+        requests.ask(inquiry(), now);
+
+        assertThat(server.ignoresProbes(now + Endpoint.SILENCE)).isTrue();
+    }
+
+    @Test
     void allRequestsToASilentServerShareItsPauses() {
         server.fellSilent();
         passes(Duration.ofSeconds(2));
