@@ -92,7 +92,7 @@ final class ClientSubscriptions {
         private long next;
         private long request;
 
-        /** When the server was found silent; {@link Long#MIN_VALUE} if it has delivered since. */
+        /** When a delivery was last missed; {@link Long#MIN_VALUE} if one has arrived since. */
         private long silentAt = Long.MIN_VALUE;
 
         private boolean begun;
@@ -167,7 +167,7 @@ final class ClientSubscriptions {
         } else if (state != null && !state.processed.toCompletableFuture().isDone()) {
             expectWithin(state, SILENCE); // the server waits for the consumer; another would send a further window
         } else if (state != null) {
-            state.silentAt = state.lost ? Long.MIN_VALUE : adminRequests.nanos();
+            state.silentAt = adminRequests.nanos();
             resume(state);
         }
     }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.Consistency;
 import io.balsa.client.delivery.PollInterval;
 import io.balsa.config.ClientSettings;
+import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.LogEntry;
+import io.balsa.model.Payload;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
@@ -110,6 +113,22 @@ final class GrowingClusterTest {
 
         leader = SECOND;
         pass(ClientSubscriptions.SILENCE);
+
+        assertThat(subscribed.receiveMessage(LIMIT).from()).isOne();
+    }
+
+    @Test
+    void aBusySubscriberLooksForAnotherNodeAfterALoss() {
+        members = List.of(FIRST, SECOND);
+        client.tell(new RaftClient.LearnMembers());
+        var unused = main.subscribe(1).next(LIMIT);
+        ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
+        deliver(first, 12);
+        Entries afterGap = Entries.of(new LogEntry(new EntryId(5, 1), 0, new Payload.NoOp()));
+
+        first.subscriber().tell(new Subscription.Deliver(afterGap.toByteArray(), 9, feed.getRef()));
+        leader = SECOND;
+        pass(ClientSubscriptions.PAUSE);
 
         assertThat(subscribed.receiveMessage(LIMIT).from()).isOne();
     }
