@@ -25,6 +25,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>After {@link #crashProcess} everything is still there, and what was not synced still is not. After
  * {@link #crashPower} any part of the unsynced changes may be gone. Files that were opened before a crash fail.
+ *
+ * <p>As on a real disk, several threads may work in one folder, each on files of its own.
  */
 @InternalApi
 public final class SimDisk implements Disk {
@@ -291,6 +293,10 @@ public final class SimDisk implements Disk {
     public void forceDir(String dir) throws IOException {
         onForce.run();
         beginOperation(Operation.FORCE_DIR);
+        syncNames(dir);
+    }
+
+    private synchronized void syncNames(String dir) {
         List<List<NameChange>> others = new ArrayList<>();
         for (List<NameChange> change : unsyncedNames) {
             if (folder(change.get(0).name()).equals(dir)) {
@@ -318,7 +324,7 @@ public final class SimDisk implements Disk {
         return "in memory";
     }
 
-    private void beginOperation(Operation operation) throws IOException {
+    private synchronized void beginOperation(Operation operation) throws IOException {
         if (operations++ >= crashAt) {
             throw new Crash();
         }
@@ -332,7 +338,7 @@ public final class SimDisk implements Disk {
         }
     }
 
-    private void change(List<NameChange> change) {
+    private synchronized void change(List<NameChange> change) {
         change.forEach(nameChange -> apply(nameChange, names));
         unsyncedNames.add(change);
     }
