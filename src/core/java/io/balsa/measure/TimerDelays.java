@@ -55,6 +55,10 @@ public final class TimerDelays {
         return isShort ? Optional.of(recent.mean()) : Optional.empty();
     }
 
+    public boolean showsShortage(long now) {
+        return shortagePercent(now).isPresent();
+    }
+
     /** Returns the longest delay in the same time. */
     public Duration longest(long now) {
         return Duration.ofNanos(delays.read(now).largest());

@@ -30,6 +30,7 @@ import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.replication.Replication;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
+import io.balsa.role.time.HeartbeatPace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,12 +58,14 @@ final class Leader extends Role implements Replica.Proposer {
     private final JoinRequests joinRequests;
     private final Replica.Upkeep upkeep;
     private final CheckQuorum checkQuorum;
+    private final HeartbeatPace pace;
     private boolean hasRested;
 
     private Leader(Server server) {
         super(server);
         server.stallDetector().elected(node.clock().now());
-        this.checkQuorum = new CheckQuorum(node.clock());
+        this.pace = new HeartbeatPace(node.clock().timing());
+        this.checkQuorum = new CheckQuorum(node.clock(), pace);
         this.followers = new Followers(node, server.admission()::reportSetBack);
         this.replication = new Replication(node, followers);
         this.log = new LeaderLog(node, followers, replication);
@@ -285,7 +288,15 @@ final class Leader extends Role implements Replica.Proposer {
     }
 
     private Behavior<RaftMessage> onTick() {
-        return !hasRested && server.vouching().skips(node.clock().heartbeats()) ? this : onHeartbeat();
+        long now = node.clock().now();
+        if (!hasRested && (server.vouching().skips(node.clock().heartbeats()) || pace.skips(now))) {
+            return this;
+        }
+        // A lease does not grow with the delay, so it needs every heartbeat.
+        boolean slowsDown =
+                !replication.lease().needsPromises() && server.vouching().needsSlowerPace();
+        pace.begin(now, node.peers().majorityDelay(), slowsDown);
+        return onHeartbeat();
     }
 
     /** Steps down when the leader has lost its majority (thesis §6.2), or sends heartbeats and checks timeouts. */

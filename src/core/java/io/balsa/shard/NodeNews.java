@@ -21,6 +21,7 @@ final class NodeNews implements Presence.Host {
     private volatile Set<NodeId> heard = Set.of();
     private volatile boolean allowsPulses;
     private volatile int awake;
+    private volatile boolean isShortOfCpu;
 
     @Override
     public int crowding() {
@@ -29,6 +30,15 @@ final class NodeNews implements Presence.Host {
 
     void noteAwake(int shards) {
         awake = shards;
+    }
+
+    @Override
+    public boolean isShortOfCpu() {
+        return isShortOfCpu;
+    }
+
+    void noteCpu(boolean isShort) {
+        isShortOfCpu = isShort;
     }
 
     @Override

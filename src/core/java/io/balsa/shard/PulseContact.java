@@ -5,6 +5,7 @@ import io.balsa.protocol.Hello;
 import io.balsa.protocol.Pulse;
 import io.balsa.role.peer.LinkDelay;
 import io.balsa.role.time.ElectionTimeout;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -29,8 +30,8 @@ final class PulseContact implements Pulse.Contact {
         this.figures = new Figures(now, 0, 0, 0, 0);
     }
 
-    Hello.Stamp stamp(long now, long majorityDelay) {
-        return measured.stamp(now, timing.heartbeat(), majorityDelay);
+    Hello.Stamp stamp(long now, Duration next, long majorityDelay) {
+        return measured.stamp(now, next, majorityDelay);
     }
 
     void onPulse(Pulse pulse, long now) {

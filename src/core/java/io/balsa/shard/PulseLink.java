@@ -8,6 +8,7 @@ import io.balsa.protocol.Pulse;
 import io.balsa.protocol.link.Link;
 import io.balsa.role.Environment;
 import io.balsa.role.peer.Presence;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class PulseLink {
     private Edition confirmed = Edition.NONE;
     private boolean isHeard;
     private long askedAt;
+    private Duration interval;
 
     PulseLink(Environment node, NodeId peer, String address, Function<String, Link> connect) {
         this.node = node;
@@ -39,6 +41,7 @@ final class PulseLink {
         this.connect = connect;
         this.link = connect.apply(address);
         this.pass = link.pass();
+        this.interval = node.settings().timing().heartbeat();
         this.sent = new SentTable<>(node.random().nextLong());
         this.askedAt = node.nanos().getAsLong();
         this.contact = new PulseContact(node.settings().timing(), askedAt);
@@ -77,7 +80,9 @@ final class PulseLink {
                 peer, Optional.ofNullable(received.rows().get(group)).filter(any -> isHeard), contact);
     }
 
-    void send(boolean asks, long majorityDelay) {
+    /** @param next the time until the next pulse */
+    void send(boolean asks, long majorityDelay, Duration next) {
+        interval = next;
         send(givenPass, asks, majorityDelay);
     }
 
@@ -93,7 +98,7 @@ final class PulseLink {
                 isProven ? shown : 0,
                 isProven ? pass : 0,
                 asks,
-                contact.stamp(node.nanos().getAsLong(), majorityDelay),
+                contact.stamp(node.nanos().getAsLong(), interval, majorityDelay),
                 node.wallMillis().getAsLong(),
                 changes,
                 sent.rowsOf(changes));

@@ -9,6 +9,8 @@ import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.role.peer.Presence;
+import io.balsa.role.time.HeartbeatPace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +40,7 @@ final class Pulses {
     private final Environment node;
     private final ActorContext<RaftMessage> context;
     private final BiConsumer<String, Local.PeerRow> shards;
+    private final HeartbeatPace pace;
     private final Map<NodeId, PulseLink> links = new TreeMap<>();
     private final Map<String, Presence.State> states = new TreeMap<>();
 
@@ -54,6 +57,7 @@ final class Pulses {
         this.node = node;
         this.context = context;
         this.shards = shards;
+        this.pace = new HeartbeatPace(node.settings().timing());
     }
 
     /** Sets the row of a shard for the next pulses, or removes it. */
@@ -127,7 +131,14 @@ final class Pulses {
         }
         Collections.sort(delays);
         majorityDelay = delays.isEmpty() ? majorityDelay : delays.get((delays.size() - 1) / 2);
-        links.forEach((peer, link) -> link.send(voters.containsKey(peer), majorityDelay));
+        if (!pace.skips(now)) {
+            Duration next = pace.begin(now, majorityDelay, isShortOfCpu());
+            links.forEach((peer, link) -> link.send(voters.containsKey(peer), majorityDelay, next));
+        }
+    }
+
+    boolean isShortOfCpu() {
+        return node.view().measures().timers().showsShortage(node.nanos().getAsLong());
     }
 
     private void findVoters() {

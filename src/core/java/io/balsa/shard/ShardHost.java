@@ -157,14 +157,20 @@ public final class ShardHost extends AbstractBehavior<Object> {
                         && running.get(group).leader().isPresent(),
                 pulses::lacksMajority);
         if (++ticks % Math.max(1, timing.hello().toNanos() / interval) == 0) {
-            servers.shards().news().noteHeard(pulses.clockOffsets());
-            int awake = 0;
-            for (RunningShard shard : running.values()) {
-                awake += shard.wakeForNews() ? 1 : 0;
-            }
-            servers.shards().news().noteAwake(awake);
+            spreadNews();
         }
         return this;
+    }
+
+    private void spreadNews() {
+        NodeNews news = servers.shards().news();
+        news.noteHeard(pulses.clockOffsets());
+        news.noteCpu(pulses.isShortOfCpu());
+        int awake = 0;
+        for (RunningShard shard : running.values()) {
+            awake += shard.wakeForNews() ? 1 : 0;
+        }
+        news.noteAwake(awake);
     }
 
     private Behavior<Object> onConnectionClosed(Local.ConnectionClosed closed) {

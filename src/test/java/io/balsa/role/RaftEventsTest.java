@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.RequestVote;
 import io.balsa.trace.RaftEvent;
@@ -97,6 +98,20 @@ final class RaftEventsTest {
 
         assertThat(of(RaftEvent.HeartbeatLate.class))
                 .containsExactly(new RaftEvent.HeartbeatLate(N1, 1, N2, Duration.ofMillis(450)));
+    }
+
+    @Test
+    void aSlowLeaderIsNotLateWithinTheIntervalThatItMayHaveChosen() {
+        server.tell(Hellos.from(voiceOf(N2), ServerHarness.addressInSettings(N2))
+                .onLink(0, Optional.of(new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, 400))));
+        server.tell(heartbeat(N2, 1, EntryId.NONE));
+        server.pass(600);
+        server.tell(heartbeat(N2, 1, EntryId.NONE));
+        server.pass(700);
+        server.tell(heartbeat(N2, 1, EntryId.NONE));
+
+        assertThat(of(RaftEvent.HeartbeatLate.class))
+                .containsExactly(new RaftEvent.HeartbeatLate(N1, 1, N2, Duration.ofMillis(700)));
     }
 
     @Test

@@ -5,19 +5,29 @@ import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Consistency;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Client;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
+import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.ClientReply;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One server among three whose peers, or whose own process, are slow. The configured timeout is 500 to 600 ms. */
 final class SlowPeersTest {
@@ -111,6 +121,77 @@ final class SlowPeersTest {
         server.status();
 
         assertThat(600 + timeUntil(PreCandidate.NAME)).isGreaterThanOrEqualTo(3 * 600);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 600, false, 3",
+        "true, 250, false, 6",
+        "true, 150, false, 12",
+        "false, 600, false, 12",
+        "true, 600, true, 12"
+    })
+    void aLeaderThatIsShortOfCpuPausesForTheDelayUnlessItRenewsALease(
+            boolean isShortOfCpu, int delayMillis, boolean hasLeaseReads, int heartbeats) {
+        leadSlowly(isShortOfCpu, delayMillis);
+        if (hasLeaseReads) {
+            readUnderLease();
+        }
+        answeredRoundsIn(400);
+
+        assertThat(answeredRoundsIn(1_200)).isEqualTo(heartbeats);
+        assertThat(server.role()).isEqualTo(Leader.NAME);
+    }
+
+    @Test
+    void suchALeaderLeavesOutNoTickThatIsLateByItself() {
+        leadSlowly(true, 600);
+        answeredRoundsIn(800);
+
+        for (int tick = 0; tick < 3; tick++) {
+            server.pause(300);
+            assertThat(answeredRoundsIn(100)).isOne();
+        }
+    }
+
+    private void leadSlowly(boolean isShortOfCpu, int delayMillis) {
+        server.lead();
+        greet(N2, new Hello.Stamp(0, 0, 0, Hello.Stamp.NO_ECHO, 0, 0));
+        server.pause(delayMillis);
+        greet(N2, new Hello.Stamp(0, 0, 0, 0, 0, 0));
+        IntStream.range(0, 25).forEach(i -> server.measures().timers().fired(0, isShortOfCpu ? 50_000_000 : 0));
+    }
+
+    private void readUnderLease() {
+        ActorRef<ClientReply> client =
+                server.kit().<ClientReply>createTestProbe().getRef();
+        server.tell(new ClientRequest.Query(
+                new Target("test", "main"),
+                1,
+                new Client(client, client),
+                Consistency.LEASE,
+                ClientRequest.Query.ANY_AGE,
+                new byte[][] {{1}}));
+    }
+
+    /** Lets time pass while n2 accepts all requests, and returns the number of their rounds. */
+    private int answeredRoundsIn(int millis) {
+        Set<Long> rounds = new HashSet<>();
+        for (int passed = 0; passed < millis; passed += 100) {
+            server.pass(100);
+            server.received(N2).stream()
+                    .filter(AppendEntries.Request.class::isInstance)
+                    .map(AppendEntries.Request.class::cast)
+                    .filter(request -> rounds.add(request.round()))
+                    .forEach(this::accept);
+        }
+        return rounds.size();
+    }
+
+    private void accept(AppendEntries.Request request) {
+        EntryId previous = request.previous();
+        server.tell(new AppendEntries.Response(
+                voiceOf(N2), request.term(), request.round(), true, previous, previous.index(), previous));
     }
 
     private void heartbeat() {

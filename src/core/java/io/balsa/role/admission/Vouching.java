@@ -111,6 +111,13 @@ public final class Vouching {
                         presence.orElseThrow().host().crowding(), node.peers().majorityDelay());
     }
 
+    /** Whether the node is short of CPU. With many shards awake, {@link #skips} slows their heartbeats down instead. */
+    public boolean needsSlowerPace() {
+        return presence.isPresent()
+                ? presence.get().host().isShortOfCpu() && presence.get().host().crowding() <= 1
+                : node.measures().timers().showsShortage(node.clock().now());
+    }
+
     /** Call it at the beginning of each tick for greetings. */
     public void beforeTick(boolean hearsLeader) {
         hasLeader = hearsLeader;

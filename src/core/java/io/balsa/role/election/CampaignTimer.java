@@ -1,10 +1,12 @@
 package io.balsa.role.election;
 
 import io.balsa.InternalApi;
+import io.balsa.config.Settings.Timing;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.role.state.Node;
 import io.balsa.role.time.ElectionTimeout;
+import io.balsa.role.time.HeartbeatPace;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -111,7 +113,11 @@ public final class CampaignTimer {
 
     /** Publishes an event if this message of the leader comes late. Call it before {@link #onLeaderHeard}. */
     public void reportIfLate(NodeId leader) {
-        if (!vouched && !node.clock().isWithin(node.clock().timing().lateAfter(), leaderHeard)) {
+        Timing timing = node.clock().timing();
+        if (!vouched
+                && !node.clock().isWithin(timing.lateAfter(), leaderHeard)
+                && !node.clock()
+                        .isWithin(HeartbeatPace.lateAfter(timing, node.peers().majorityDelayOf(leader)), leaderHeard)) {
             node.recorder().heartbeatLate(leader, Duration.ofMillis(node.clock().millisSince(leaderHeard)));
         }
     }

@@ -2,8 +2,10 @@ package io.balsa.role.election;
 
 import io.balsa.InternalApi;
 import io.balsa.role.time.Clock;
+import io.balsa.role.time.HeartbeatPace;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 
 /**
@@ -16,13 +18,15 @@ import java.util.Deque;
 @InternalApi
 public final class CheckQuorum {
     private final Clock clock;
+    private final HeartbeatPace pace;
     private final long needed;
 
-    /** When the newest heartbeats were sent, oldest first. */
+    /** When the newest heartbeats were sent, oldest first. At a slower pace, each counts several times. */
     private final Deque<Long> heartbeats = new ArrayDeque<>();
 
-    public CheckQuorum(Clock clock) {
+    public CheckQuorum(Clock clock, HeartbeatPace pace) {
         this.clock = clock;
+        this.pace = pace;
         this.needed = Math.max(
                 1, clock.timing().electionMax().dividedBy(clock.timing().heartbeat()) / 2);
     }
@@ -37,8 +41,11 @@ public final class CheckQuorum {
             return false;
         }
         Duration timeout = clock.electionTimeout().max().minus(clock.timing().heartbeat());
-        boolean asked = heartbeats.size() == needed && heartbeats.removeFirst() > quorumHeard;
-        heartbeats.addLast(clock.now());
+        boolean asked = heartbeats.size() == needed && heartbeats.getFirst() > quorumHeard;
+        heartbeats.addAll(Collections.nCopies(pace.factor(), clock.now()));
+        while (heartbeats.size() > needed) {
+            heartbeats.removeFirst();
+        }
         return asked && !clock.isWithin(timeout, quorumHeard);
     }
 }

@@ -43,6 +43,8 @@ public final class Presence {
 
         /** How many times more shards are awake than a slow node can afford. */
         int crowding();
+
+        boolean isShortOfCpu();
     }
 
     public Presence(Host host) {

@@ -67,6 +67,7 @@ public final class ShardedNode {
     private Optional<Throwable> failure = Optional.empty();
     private Predicate<Object> dropped = message -> false;
     private LocalShards shards;
+    private NodeView view;
     private final Map<String, Duration> hangs = new HashMap<>();
 
     ShardedNode(
@@ -283,6 +284,15 @@ public final class ShardedNode {
         return failure;
     }
 
+    /** Lets the running process find its timers late, so that it counts as short of CPU for 15 seconds or more. */
+    public void reportLateTimers() {
+        for (int timer = 0; timer < 25; timer++) {
+            view.measures()
+                    .timers()
+                    .fired(environment.runtime().nanos(), Duration.ofMillis(50).toNanos());
+        }
+    }
+
     /** Returns the layouts in the log of its main group. */
     public List<ShardLayout> layouts() {
         return inspection(settings.group())
@@ -299,6 +309,7 @@ public final class ShardedNode {
         Map<ShardSet, ShardMachine> machines = new HashMap<>();
         sets.forEach(set -> machines.put(set, code.of(set, histories)));
         shards = new LocalShards(settings, new NodeShards(machines, zone, false));
+        view = new NodeView();
         Environment node = new Environment(
                 settings,
                 disks.open(settings.group()),
@@ -306,7 +317,7 @@ public final class ShardedNode {
                 environment.runtime()::nanos,
                 environment.random().split(),
                 NamedMachines.of(new KeyValueMachine()),
-                new NodeView(),
+                view,
                 server(settings.group()),
                 Trace.NONE,
                 environment::wallMillis,

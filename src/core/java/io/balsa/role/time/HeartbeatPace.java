@@ -1,0 +1,65 @@
+package io.balsa.role.time;
+
+import io.balsa.InternalApi;
+import io.balsa.config.Settings.Timing;
+import java.time.Duration;
+
+/**
+ * Lengthens the interval of heartbeats or pulses while a node is short of CPU and its messages are late. They are most
+ * of its work at a low load. At the full rate they would queue up without limit, ahead of commands.
+ *
+ * <p>The interval stays within the delay of messages, and so within a third of the {@link ElectionTimeout}. It is
+ * measured by the clock, because the ticks of such a node are late too.
+ */
+@InternalApi
+public final class HeartbeatPace {
+    private static final int SLOWEST = 4;
+
+    private final Timing timing;
+    private Duration interval;
+    private long sentAt;
+
+    public HeartbeatPace(Timing timing) {
+        this.timing = timing;
+        this.interval = timing.heartbeat();
+    }
+
+    /**
+     * Returns the silence after which a heartbeat is late, if its leader announces this delay in nanoseconds. That
+     * allows for the longer interval, but still warns before the election timeout.
+     */
+    public static Duration lateAfter(Timing timing, long delay) {
+        Duration allowed =
+                timing.lateAfter().plus(longestInterval(timing, delay)).minus(timing.heartbeat());
+        Duration latest =
+                ElectionTimeout.forDelay(timing, delay).min().multipliedBy(4).dividedBy(5);
+        return allowed.compareTo(latest) < 0 ? allowed : latest;
+    }
+
+    private static Duration longestInterval(Timing timing, long delay) {
+        long heartbeat = timing.heartbeat().toNanos();
+        return Duration.ofNanos(heartbeat * Math.max(1, Math.min(delay / heartbeat, SLOWEST)));
+    }
+
+    /** Returns how many configured intervals the present one lasts. */
+    public int factor() {
+        return Math.toIntExact(interval.toNanos() / timing.heartbeat().toNanos());
+    }
+
+    /** Returns whether this tick sends nothing, because a later one is closer to the end of the interval. */
+    public boolean skips(long now) {
+        return factor() > 1
+                && now - sentAt < interval.toNanos() - timing.heartbeat().toNanos() / 2;
+    }
+
+    /**
+     * Begins an interval, and returns its length.
+     *
+     * @param delay the delay of messages in nanoseconds, as the receivers are told
+     */
+    public Duration begin(long now, long delay, boolean slowsDown) {
+        sentAt = now;
+        interval = slowsDown ? longestInterval(timing, delay) : timing.heartbeat();
+        return interval;
+    }
+}

@@ -1,0 +1,42 @@
+package io.balsa.role.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.Settings.Timing;
+import io.balsa.role.time.Clock;
+import io.balsa.role.time.HeartbeatPace;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Heartbeats at a slower pace, with an election timeout of 2 to 4 s that their delay does not stretch. */
+final class SlowHeartbeatsTest {
+    private static final Duration DELAY = Duration.ofMillis(400);
+    private static final Timing TIMING = new Timing(
+            Duration.ofMillis(100),
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(4),
+            Duration.ofMillis(300),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(5),
+            10);
+
+    private long now;
+
+    @Test
+    void aLeaderThatIsCutOffStepsDownWithinTheElectionTimeout() {
+        HeartbeatPace pace = new HeartbeatPace(TIMING);
+        CheckQuorum check = new CheckQuorum(new Clock(null, TIMING, () -> now, () -> 0, new SplittableRandom(1)), pace);
+
+        do {
+            now += pace.begin(now, DELAY.toNanos(), true).toNanos();
+        } while (!check.isLost(0) && now < Duration.ofMinutes(1).toNanos());
+
+        assertThat(Duration.ofNanos(now)).isEqualTo(TIMING.electionMax());
+    }
+
+    @Test
+    void aHeartbeatIsReportedAsLateWellBeforeTheElectionTimeout() {
+        assertThat(HeartbeatPace.lateAfter(TIMING, DELAY.toNanos())).isEqualTo(Duration.ofMillis(1600));
+    }
+}
