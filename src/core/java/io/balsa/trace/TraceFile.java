@@ -62,11 +62,17 @@ public final class TraceFile implements Trace {
     /** Adds an event. Only the server's actor may call it. */
     @Override
     public void record(TraceEvent event) {
-        if (over) {
-            return;
+        if (!over) {
+            offer(event);
         }
-        boolean last = event.details().isLast();
-        if (waiting.get() + event.bytes() > bounds.queueBytes() && !last) {
+        if (event.details().isLast()) {
+            awaitWriter(); // also when the recording is over, because the writer may not have closed the file yet
+        }
+    }
+
+    private void offer(TraceEvent event) {
+        if (waiting.get() + event.bytes() > bounds.queueBytes()
+                && !event.details().isLast()) {
             dropped++;
             return;
         }
@@ -80,9 +86,6 @@ public final class TraceFile implements Trace {
             writer.start();
         }
         LockSupport.unpark(writer);
-        if (last) {
-            awaitWriter();
-        }
     }
 
     private void put(TraceEvent event) {
