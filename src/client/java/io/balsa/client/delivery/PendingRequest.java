@@ -226,12 +226,18 @@ public abstract class PendingRequest {
         doubtful = whole.mayBeApplied();
     }
 
+    /** Returns whether the request may renew a short session, and so must find a new leader as soon as possible. */
+    boolean mayRenewSession() {
+        return false;
+    }
+
     /**
      * Returns the {@link Endpoint#allowance} for the latest attempt, shortened so that there is time left to try
      * another server.
      */
-    long allowance() {
-        return Math.max(0, Math.min(server.orElseThrow().allowance(), (deadline - sentAt) / 5));
+    final long allowance() {
+        long full = mayRenewSession() ? server().allowanceForDelay() : server().allowance();
+        return Math.max(0, Math.min(full, (deadline - sentAt) / 5));
     }
 
     /**

@@ -118,13 +118,9 @@ public final class RelayedRequest extends PendingRequest {
         needsLeader = true;
     }
 
-    /**
-     * Allows no extra time for a single command, because it may renew a short session and so must find a new leader at
-     * once.
-     */
     @Override
-    long allowance() {
-        return request instanceof Request.Submit submit && submit.commands().length == 1 ? 0 : super.allowance();
+    boolean mayRenewSession() {
+        return request instanceof Request.Submit submit && submit.commands().length == 1;
     }
 
     /**

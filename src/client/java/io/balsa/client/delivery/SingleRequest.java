@@ -102,10 +102,9 @@ public final class SingleRequest<T> extends PendingRequest {
         return message;
     }
 
-    /** Allows no extra time, because this request may renew a short session and so must find a new leader at once. */
     @Override
-    long allowance() {
-        return 0;
+    boolean mayRenewSession() {
+        return true;
     }
 
     @Override

@@ -149,6 +149,14 @@ public abstract class Endpoint {
         return allowance;
     }
 
+    /**
+     * Returns the part of the {@link #allowance} that delay alone explains: twice the time of the last probe. It is
+     * close to 0 for a server that is only busy with large requests.
+     */
+    public long allowanceForDelay() {
+        return Math.min(allowance, 2 * probeTook);
+    }
+
     /** Records whether the server belongs to another cluster. It then gets no requests. */
     public void setForeign(boolean other) {
         foreign = other;

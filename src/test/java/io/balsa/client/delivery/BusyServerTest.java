@@ -33,6 +33,15 @@ final class BusyServerTest {
         assertThat(client.passes(Duration.ofMillis(100)).asked()).contains(LEADER);
     }
 
+    /** Otherwise each request to nodes that are short of CPU would be followed by probes of all of them. */
+    @Test
+    void aRenewalIsAllowedTheDelayThatProbesHave() {
+        client.tookForAProbe(LEADER, Duration.ofMillis(150)).run(SingleRequest.submit(8, 1, new byte[1]));
+
+        assertThat(client.passes(Duration.ofMillis(380)).asked()).isEmpty();
+        assertThat(client.passes(Duration.ofMillis(20)).asked()).contains(LEADER, DispatcherHarness.S2);
+    }
+
     @Test
     void quickAnswersEndTheAllowance() {
         for (int index = 1; index <= 6; index++) {

@@ -92,6 +92,11 @@ final class DispatcherHarness implements RequestDispatcher.Context {
         return this;
     }
 
+    DispatcherHarness tookForAProbe(String address, Duration span) {
+        endpoints.at(address).probeTookNanos(span.toNanos());
+        return this;
+    }
+
     /** Answers for the leader, but only if it was really sent a probe. */
     DispatcherHarness leadsIfProbed(String address) {
         return probed.remove(address) ? leads(address) : this;
