@@ -292,9 +292,14 @@ final class Leader extends Role implements Replica.Proposer {
         if (!hasRested && (server.vouching().skips(node.clock().heartbeats()) || pace.skips(now))) {
             return this;
         }
+        boolean isShortOfCpu = server.isShortOfCpu();
+        if (isShortOfCpu) {
+            node.clock().heartbeats().dropQueued();
+        }
         // A lease does not grow with the delay, so it needs every heartbeat.
-        boolean slowsDown =
-                !replication.lease().needsPromises() && server.vouching().needsSlowerPace();
+        boolean slowsDown = isShortOfCpu
+                && !replication.lease().needsPromises()
+                && !server.vouching().isCrowded();
         pace.begin(now, node.peers().majorityDelay(), slowsDown);
         return onHeartbeat();
     }

@@ -384,6 +384,9 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         if (server.vouching().skips(node.clock().hellos())) {
             return this;
         }
+        if (server.isShortOfCpu()) {
+            node.clock().hellos().dropQueued();
+        }
         server.vouching().beforeTick(hearsLeader());
         server.showPosition();
         node.otherHistories().tick(node.peers()::isMember);

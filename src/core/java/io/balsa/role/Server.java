@@ -14,6 +14,7 @@ import io.balsa.role.discovery.Joining;
 import io.balsa.role.election.StallDetector;
 import io.balsa.role.observer.Observer;
 import io.balsa.role.observer.Recorder;
+import io.balsa.role.peer.Presence;
 import io.balsa.role.replica.LocalReplica;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.NodeInspection;
@@ -50,7 +51,7 @@ final class Server {
     private final StallDetector stallDetector;
     private final Urgency urgency;
     private final Vouching vouching;
-    private final boolean isShard;
+    private final Optional<Presence> presence;
     private Role current;
 
     Server(
@@ -63,7 +64,7 @@ final class Server {
         this.urgency = HostedMachines.of(environment.machine()).urgency();
         this.environment = environment;
         this.view = environment.view();
-        this.isShard = hosting.isShard();
+        this.presence = hosting.shard().map(Hosting.Shard::presence);
         this.node = new Node(
                 context, environment.settings(), clock, spawn.get(), environment.links(), recorder(context, hosting));
         ReplicaFiles files = new ReplicaFiles(environment.disk());
@@ -71,7 +72,7 @@ final class Server {
         this.joining = new Joining(node, files);
         this.founding = new Founding(node, joining, hosting.isShard());
         this.candidacy = new Candidacy(node, founding);
-        this.vouching = new Vouching(node, hosting.shard().map(Hosting.Shard::presence), this::randomNumber);
+        this.vouching = new Vouching(node, presence, this::randomNumber);
         this.greetings = new Greetings(node, joining, vouching);
         this.admission = new PeerAdmission(node, greetings, founding, joining);
         this.clients = new ClientAdmission(node);
@@ -105,9 +106,16 @@ final class Server {
 
     private void afterMessage(RaftMessage message) {
         view.countHandled();
-        if (isShard) {
+        if (presence.isPresent()) {
             vouching.afterMessage(message, view.isLeader(), current.relyOnPulses());
         }
+    }
+
+    /** Only the main group measures its timers, so a shard asks its node. */
+    boolean isShortOfCpu() {
+        return presence.isPresent()
+                ? presence.get().host().isShortOfCpu()
+                : node.measures().timers().showsShortage(node.clock().now());
     }
 
     Vouching vouching() {

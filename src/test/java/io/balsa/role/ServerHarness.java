@@ -3,8 +3,6 @@ package io.balsa.role;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.kv.KeyValueMachine;
-import io.balsa.machine.SessionMachine;
-import io.balsa.machine.Watchable;
 import io.balsa.measure.Measures;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -25,8 +23,6 @@ import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.WatchedDisk;
 import io.balsa.store.Engine;
 import io.balsa.trace.Trace;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,7 +37,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
@@ -84,13 +79,14 @@ final class ServerHarness implements AutoCloseable {
     private final Map<NodeId, TestProbe<RaftMessage>> peers = new ConcurrentSkipListMap<>();
     private final SimDisk disk = new SimDisk();
     private final NodeConfig config;
-    private final NoMachine machine = new NoMachine();
+    private final HeldMachine machine = new HeldMachine();
     private final Set<NodeId> silent = new TreeSet<>();
     private final Map<NodeId, Hello.Formats> formats = new TreeMap<>();
     private final Map<NodeId, Hello.Replica> replicas = new TreeMap<>();
     private final Map<RaftMessage, Boolean> inBulk = Collections.synchronizedMap(new IdentityHashMap<>());
     private final Map<RaftMessage, String> addresses = Collections.synchronizedMap(new IdentityHashMap<>());
     private final Map<NodeId, Long> passes = new ConcurrentSkipListMap<>();
+    private final Semaphore sending = new Semaphore(1);
     private final boolean demandsPasses;
     private final boolean hasKeyValues;
     private volatile boolean proven;
@@ -188,6 +184,17 @@ final class ServerHarness implements AutoCloseable {
         nanos.addAndGet(Duration.ofMillis(millis).toNanos());
     }
 
+    /** Lets time pass while the server is stuck in its next send, so that its mailbox fills. */
+    void passWhileSending(int millis) {
+        status();
+        sending.acquireUninterruptibly();
+        try {
+            pass(millis);
+        } finally {
+            sending.release();
+        }
+    }
+
     /** From now on the peer sends no {@code Hello} messages. */
     void silence(NodeId peer) {
         silent.add(peer);
@@ -281,16 +288,16 @@ final class ServerHarness implements AutoCloseable {
 
     /** Makes the state machine answer no query until it is released. */
     void holdMachine() {
-        machine.turns.acquireUninterruptibly();
+        machine.hold();
     }
 
     void releaseMachine() {
-        machine.turns.release();
+        machine.release();
     }
 
     /** Makes something in the state machine expire at a log time in ms. The server learns it with the next entry. */
     void expireAt(long logTime) {
-        machine.expiry = logTime;
+        machine.expireAt(logTime);
     }
 
     /** The address to which a message was sent. */
@@ -417,6 +424,8 @@ final class ServerHarness implements AutoCloseable {
         return new Link() {
             @Override
             public void tell(RaftMessage message) {
+                sending.acquireUninterruptibly();
+                sending.release();
                 addresses.put(message, address);
                 peers.get(peer).getRef().tell(message);
             }
@@ -447,52 +456,5 @@ final class ServerHarness implements AutoCloseable {
     @Override
     public void close() {
         KIT.stop(server);
-    }
-
-    /** A state machine without replies, which can be made slow. One thing in it can expire. */
-    private static final class NoMachine implements SessionMachine, Watchable {
-        private final Semaphore turns = new Semaphore(1);
-        private volatile long expiry = NEVER;
-
-        @Override
-        public byte[] apply(Origin origin, byte[] command) {
-            return new byte[0];
-        }
-
-        @Override
-        public void sessionEnded(Origin origin) {}
-
-        @Override
-        public boolean isHolder(long session) {
-            return false;
-        }
-
-        @Override
-        public long nextExpiry() {
-            return expiry;
-        }
-
-        @Override
-        public void expire(Origin origin) {
-            expiry = NEVER;
-        }
-
-        @Override
-        public byte[] query(byte[] query) {
-            turns.acquireUninterruptibly();
-            turns.release();
-            return new byte[0];
-        }
-
-        @Override
-        public BooleanSupplier readyFor(byte[] query) {
-            return () -> false;
-        }
-
-        @Override
-        public void snapshot(OutputStream out) {}
-
-        @Override
-        public void restore(InputStream in) {}
     }
 }

@@ -16,10 +16,12 @@ import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.PreVote;
+import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -152,6 +154,20 @@ final class SlowPeersTest {
             server.pause(300);
             assertThat(answeredRoundsIn(100)).isOne();
         }
+    }
+
+    /** The first tick for heartbeats is the one that is stuck. */
+    @ParameterizedTest
+    @CsvSource({"true, 2, 1", "false, 9, 3"})
+    void itDropsTheTicksThatHaveQueuedUp(boolean isShortOfCpu, int heartbeats, int hellos) {
+        leadSlowly(isShortOfCpu, 0);
+        answeredRoundsIn(300);
+
+        server.passWhileSending(900);
+
+        List<RaftMessage> sent = server.receivedWithHellos(N2);
+        assertThat(sent).filteredOn(AppendEntries.Request.class::isInstance).hasSize(heartbeats);
+        assertThat(sent).filteredOn(Hello.class::isInstance).hasSize(hellos);
     }
 
     private void leadSlowly(boolean isShortOfCpu, int delayMillis) {

@@ -111,11 +111,9 @@ public final class Vouching {
                         presence.orElseThrow().host().crowding(), node.peers().majorityDelay());
     }
 
-    /** Whether the node is short of CPU. With many shards awake, {@link #skips} slows their heartbeats down instead. */
-    public boolean needsSlowerPace() {
-        return presence.isPresent()
-                ? presence.get().host().isShortOfCpu() && presence.get().host().crowding() <= 1
-                : node.measures().timers().showsShortage(node.clock().now());
+    /** Whether so many shards are awake that {@link #skips} slows their ticks down. */
+    public boolean isCrowded() {
+        return presence.isPresent() && presence.get().host().crowding() > 1;
     }
 
     /** Call it at the beginning of each tick for greetings. */

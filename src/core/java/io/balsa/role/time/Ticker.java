@@ -33,6 +33,13 @@ public final class Ticker {
         timers.startTimerWithFixedDelay(tick, tick, interval);
     }
 
+    /** Drops the ticks that wait in the mailbox, and begins the interval anew. Call it during a tick. */
+    public void dropQueued() {
+        if (!resting) {
+            start();
+        }
+    }
+
     public void stop() {
         resting = false;
         timers.cancel(tick);
