@@ -292,12 +292,9 @@ final class Leader extends Role implements Replica.Proposer {
         if (!hasRested && (server.vouching().skips(node.clock().heartbeats()) || pace.skips(now))) {
             return this;
         }
-        boolean isShortOfCpu = server.isShortOfCpu();
-        if (isShortOfCpu) {
-            node.clock().heartbeats().dropQueued();
-        }
-        // A lease does not grow with the delay, so it needs every heartbeat.
-        boolean slowsDown = isShortOfCpu
+        server.dropQueuedTicks(node.clock().heartbeats());
+        // A lease does not grow with the delay, so its heartbeats keep their interval.
+        boolean slowsDown = server.isShortOfCpu()
                 && !replication.lease().needsPromises()
                 && !server.vouching().isCrowded();
         pace.begin(now, node.peers().majorityDelay(), slowsDown);

@@ -384,9 +384,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
         if (server.vouching().skips(node.clock().hellos())) {
             return this;
         }
-        if (server.isShortOfCpu()) {
-            node.clock().hellos().dropQueued();
-        }
+        server.dropQueuedTicks(node.clock().hellos());
         server.vouching().beforeTick(hearsLeader());
         server.showPosition();
         node.otherHistories().tick(node.peers()::isMember);

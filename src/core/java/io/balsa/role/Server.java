@@ -21,6 +21,8 @@ import io.balsa.role.state.NodeInspection;
 import io.balsa.role.state.Replica;
 import io.balsa.role.state.Workers;
 import io.balsa.role.time.Clock;
+import io.balsa.role.time.ElectionTimeout;
+import io.balsa.role.time.Ticker;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.StorageException;
 import io.balsa.trace.RaftEvent;
@@ -116,6 +118,18 @@ final class Server {
         return presence.isPresent()
                 ? presence.get().host().isShortOfCpu()
                 : node.measures().timers().showsShortage(node.clock().now());
+    }
+
+    /**
+     * Keeps periodic work from filling the mailbox of a server that is short of CPU. The next tick then waits for the
+     * whole mailbox, so this begins only when the delay of messages has lengthened the timeouts.
+     */
+    void dropQueuedTicks(Ticker ticker) {
+        if (node.peers().majorityDelay()
+                        > ElectionTimeout.harmlessDelay(node.clock().timing())
+                && isShortOfCpu()) {
+            ticker.dropQueued();
+        }
     }
 
     Vouching vouching() {

@@ -158,9 +158,10 @@ final class SlowPeersTest {
 
     /** The first tick for heartbeats is the one that is stuck. */
     @ParameterizedTest
-    @CsvSource({"true, 2, 1", "false, 9, 3"})
-    void itDropsTheTicksThatHaveQueuedUp(boolean isShortOfCpu, int heartbeats, int hellos) {
-        leadSlowly(isShortOfCpu, 0);
+    @CsvSource({"true, 190, 2, 1", "true, 150, 9, 3", "false, 190, 9, 3"})
+    void itDropsTheTicksThatHaveQueuedUpOnceTheTimeoutsHaveGrown(
+            boolean isShortOfCpu, int delayMillis, int heartbeats, int hellos) {
+        leadSlowly(isShortOfCpu, delayMillis);
         answeredRoundsIn(300);
 
         server.passWhileSending(900);

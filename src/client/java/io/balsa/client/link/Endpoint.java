@@ -150,11 +150,11 @@ public abstract class Endpoint {
     }
 
     /**
-     * Returns the part of the {@link #allowance} that delay alone explains: twice the time of the last probe. It is
-     * close to 0 for a server that is only busy with large requests.
+     * Returns the part of the {@link #allowance} that delay alone explains: twice the time of the last probe, and at
+     * most {@link #SILENCE}. It is close to 0 for a server that is only busy with large requests.
      */
     public long allowanceForDelay() {
-        return Math.min(allowance, 2 * probeTook);
+        return Math.min(allowance, Math.min(2 * probeTook, SILENCE));
     }
 
     /** Records whether the server belongs to another cluster. It then gets no requests. */

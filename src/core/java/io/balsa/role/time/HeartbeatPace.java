@@ -9,7 +9,7 @@ import java.time.Duration;
  * of its work at a low load. At the full rate they would queue up without limit, ahead of commands.
  *
  * <p>The interval stays within the delay of messages, and so within a third of the {@link ElectionTimeout}. It is
- * measured by the clock, because the ticks of such a node are late too.
+ * measured by the clock, because the ticks of such a node are late too, which can lengthen it.
  */
 @InternalApi
 public final class HeartbeatPace {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A client adds no load to a server that has become slow, and still leaves one that has failed. */
 final class BusyServerTest {
@@ -34,11 +36,12 @@ final class BusyServerTest {
     }
 
     /** Otherwise each request to nodes that are short of CPU would be followed by probes of all of them. */
-    @Test
-    void aRenewalIsAllowedTheDelayThatProbesHave() {
-        client.tookForAProbe(LEADER, Duration.ofMillis(150)).run(SingleRequest.submit(8, 1, new byte[1]));
+    @ParameterizedTest
+    @CsvSource({"150, 400", "900, 600"})
+    void aRenewalIsAllowedTheDelayThatProbesHave(int probeMillis, int probedAfter) {
+        client.tookForAProbe(LEADER, Duration.ofMillis(probeMillis)).run(SingleRequest.submit(8, 1, new byte[1]));
 
-        assertThat(client.passes(Duration.ofMillis(380)).asked()).isEmpty();
+        assertThat(client.passes(Duration.ofMillis(probedAfter - 20)).asked()).isEmpty();
         assertThat(client.passes(Duration.ofMillis(20)).asked()).contains(LEADER, DispatcherHarness.S2);
     }
 
