@@ -59,7 +59,7 @@ final class RunningShard {
      */
     boolean tick(long patience) {
         noteProgress();
-        ticksWithoutProgress += hasMail || !local.presence().isResting() ? 1 : 0;
+        ticksWithoutProgress += isAwake() ? 1 : 0;
         local.setHung(ticksWithoutProgress > patience);
         Optional<Presence.State> before = shown;
         shown = local.isHung() ? Optional.empty() : local.presence().state();
@@ -70,11 +70,13 @@ final class RunningShard {
         return shown;
     }
 
-    /** Returns whether the server is awake afterwards. */
-    boolean wakeForNews() {
+    void wakeForNews() {
         if (!hasMail && local.presence().mustWake()) {
             tell(Local.Tick.HELLO);
         }
+    }
+
+    boolean isAwake() {
         return hasMail || !local.presence().isResting();
     }
 }

@@ -46,6 +46,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
     /** A server that finds no successor never answers a request to resign. */
     private static final Duration LONGEST_RESIGNATION = Duration.ofMinutes(1);
 
+    /** How many resting shards are checked for news at each hello interval. With 256, each is checked every 1.2 s. */
+    private static final int SHARDS_PER_ROUND = 64;
+
     private final GroupServers servers;
     private final ActorRef<RaftMessage> main;
     private final Set<String> declared;
@@ -55,6 +58,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private final Set<String> removed = new HashSet<>();
     private final ShardStarts starts = new ShardStarts(this::start);
     private final Outages outages = new Outages(running);
+    private final Rotation newsRounds = new Rotation(SHARDS_PER_ROUND);
     private final Pulses pulses;
     private long ticks;
 
@@ -62,6 +66,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private ShardMap followed = ShardMap.EMPTY;
 
     private Map<String, ShardLayout.Shard> places = Map.of();
+
+    /** False while every shard that runs here is known to be in its place. */
+    private boolean mayBeChanging;
 
     private ShardHost(ActorContext<Object> context, ActorContext<RaftMessage> ofLinks, GroupServers servers) {
         super(context);
@@ -166,11 +173,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
         NodeNews news = servers.shards().news();
         news.noteHeard(pulses.clockOffsets());
         news.noteCpu(pulses.isShortOfCpu());
-        int awake = 0;
-        for (RunningShard shard : running.values()) {
-            awake += shard.wakeForNews() ? 1 : 0;
-        }
-        news.noteAwake(awake);
+        newsRounds.next(running.values()).forEach(RunningShard::wakeForNews);
+        news.noteAwake(
+                (int) running.values().stream().filter(RunningShard::isAwake).count());
     }
 
     private Behavior<Object> onConnectionClosed(Local.ConnectionClosed closed) {
@@ -201,12 +206,20 @@ public final class ShardHost extends AbstractBehavior<Object> {
             map.sharding().removed().forEach(this::discard);
             map.sharding().layouts().forEach(set -> assign(map, set));
         }
+        if (isNew || mayBeChanging) {
+            tellOfLeaders(map);
+        }
+        return this;
+    }
+
+    private void tellOfLeaders(ShardMap map) {
+        mayBeChanging = false;
         places.forEach((group, shard) -> {
             if (supervisors.containsKey(group) && isChangingHere(group, shard)) {
+                mayBeChanging = true;
                 map.leader(group).map(ShardSupervisor.LeaderHeard::new).ifPresent(supervisors.get(group)::tell);
             }
         });
-        return this;
     }
 
     private boolean isChangingHere(String group, ShardLayout.Shard shard) {
@@ -264,6 +277,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
 
     private Behavior<Object> onStarted(ShardSupervisor.Started started) {
         running.put(started.group(), new RunningShard(started.server(), started.local()));
+        mayBeChanging = true;
         pulses.introduce(started.group());
         return this;
     }

@@ -287,11 +287,11 @@ final class ShardLayouts implements Placement {
     }
 
     private Optional<Sharding> moving() {
-        ShardMap map = map();
-        if (map.equals(settled)) {
-            settled = map;
+        if (lastMap.equals(settled) && settled.sharding().equals(newest())) {
+            settled = lastMap;
             return Optional.empty();
         }
+        ShardMap map = map();
         Optional<Sharding> next = Optional.of(moves.advanced(map)).filter(advanced -> !advanced.equals(newest()));
         if (next.isEmpty() && newest().shards().values().stream().allMatch(ShardLayout.Shard::isSettled)) {
             settled = map;
