@@ -90,8 +90,9 @@ final class SharedQuota {
         return limit() == 0 || demand < (limit() - used) / Room.NEGLIGIBLE_PART ? 0 : demand;
     }
 
+    /** A shard that rested with room in transit would free it late, because a node checks many shards in turns. */
     boolean hasWork() {
-        return own.demand() > 0 || isReachedBy(used());
+        return own.demand() > 0 || isReachedBy(used()) || pool.isOutdated(node.settings().group());
     }
 
     /**
