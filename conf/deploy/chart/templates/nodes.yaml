@@ -118,6 +118,8 @@ spec:
                   - sh
                   - -c
                   - |
+                    # A forced deletion ends the pod within this time. The node needs its CPU to hand over until then.
+                    sleep 5
                     export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="$RAFT_ENDPOINTS,{{ $scheme }}://{{ $name }}-http:8051"
                     ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" "$@" >/proc/1/fd/1 2>&1; }
                     {{- if $rbac }}
