@@ -128,8 +128,9 @@ final class SlowPeersTest {
     @ParameterizedTest
     @CsvSource({
         "true, 600, false, 3",
-        "true, 250, false, 6",
-        "true, 150, false, 12",
+        "true, 250, false, 4",
+        "true, 150, false, 6",
+        "true, 100, false, 12",
         "false, 600, false, 12",
         "true, 600, true, 12"
     })
@@ -156,12 +157,13 @@ final class SlowPeersTest {
         }
     }
 
-    /** The first tick for heartbeats is the one that is stuck. */
+    /** The lease keeps the configured interval. The first tick for heartbeats is the one that is stuck. */
     @ParameterizedTest
     @CsvSource({"true, 190, 2, 1", "true, 150, 9, 3", "false, 190, 9, 3"})
     void itDropsTheTicksThatHaveQueuedUpOnceTheTimeoutsHaveGrown(
             boolean isShortOfCpu, int delayMillis, int heartbeats, int hellos) {
         leadSlowly(isShortOfCpu, delayMillis);
+        readUnderLease();
         answeredRoundsIn(300);
 
         server.passWhileSending(900);

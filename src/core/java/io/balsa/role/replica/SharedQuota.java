@@ -92,7 +92,9 @@ final class SharedQuota {
 
     /** A shard that rested with room in transit would free it late, because a node checks many shards in turns. */
     boolean hasWork() {
-        return own.demand() > 0 || isReachedBy(used()) || pool.isOutdated(node.settings().group());
+        return own.demand() > 0
+                || isReachedBy(used())
+                || pool.isOutdated(node.settings().group());
     }
 
     /**

@@ -8,8 +8,9 @@ import java.time.Duration;
  * Lengthens the interval of heartbeats or pulses while a node is short of CPU and its messages are late. They are most
  * of its work at a low load. At the full rate they would queue up without limit, ahead of commands.
  *
- * <p>The interval stays within the delay of messages, and so within a third of the {@link ElectionTimeout}. It is
- * measured by the clock, because the ticks of such a node are late too, which can lengthen it.
+ * <p>The interval is the delay of messages, rounded up to whole configured intervals. It stays within half of the
+ * {@link ElectionTimeout}, so a heartbeat that is late by that delay still comes in time. It is measured by the clock,
+ * because the ticks of such a node are late too.
  */
 @InternalApi
 public final class HeartbeatPace {
@@ -38,7 +39,9 @@ public final class HeartbeatPace {
 
     private static Duration longestInterval(Timing timing, long delay) {
         long heartbeat = timing.heartbeat().toNanos();
-        return Duration.ofNanos(heartbeat * Math.max(1, Math.min(delay / heartbeat, SLOWEST)));
+        long wanted = Math.min((delay + heartbeat - 1) / heartbeat, SLOWEST);
+        long allowed = ElectionTimeout.forDelay(timing, delay).min().toNanos() / 2 / heartbeat;
+        return Duration.ofNanos(heartbeat * Math.max(1, Math.min(wanted, allowed)));
     }
 
     /** Returns how many configured intervals the present one lasts. */

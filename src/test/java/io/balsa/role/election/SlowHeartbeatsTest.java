@@ -36,6 +36,21 @@ final class SlowHeartbeatsTest {
     }
 
     @Test
+    void theIntervalStaysWithinHalfOfTheElectionTimeout() {
+        Timing tight = new Timing(
+                Duration.ofMillis(100),
+                Duration.ofMillis(300),
+                Duration.ofMillis(600),
+                Duration.ofMillis(300),
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(5),
+                10);
+
+        assertThat(new HeartbeatPace(tight).begin(0, Duration.ofMillis(110).toNanos(), true))
+                .isEqualTo(tight.heartbeat());
+    }
+
+    @Test
     void aHeartbeatIsReportedAsLateWellBeforeTheElectionTimeout() {
         assertThat(HeartbeatPace.lateAfter(TIMING, DELAY.toNanos())).isEqualTo(Duration.ofMillis(1600));
     }
