@@ -19,7 +19,6 @@ import java.util.Deque;
 public final class CheckQuorum {
     private final Clock clock;
     private final HeartbeatPace pace;
-    private final long needed;
 
     /** When the newest heartbeats were sent, oldest first. At a slower pace, each counts several times. */
     private final Deque<Long> heartbeats = new ArrayDeque<>();
@@ -27,8 +26,6 @@ public final class CheckQuorum {
     public CheckQuorum(Clock clock, HeartbeatPace pace) {
         this.clock = clock;
         this.pace = pace;
-        this.needed = Math.max(
-                1, clock.timing().electionMax().dividedBy(clock.timing().heartbeat()) / 2);
     }
 
     /**
@@ -41,11 +38,20 @@ public final class CheckQuorum {
             return false;
         }
         Duration timeout = clock.electionTimeout().max().minus(clock.timing().heartbeat());
-        boolean asked = heartbeats.size() == needed && heartbeats.getFirst() > quorumHeard;
-        heartbeats.addAll(Collections.nCopies(pace.factor(), clock.now()));
+        long needed = needed();
         while (heartbeats.size() > needed) {
             heartbeats.removeFirst();
         }
+        boolean asked = heartbeats.size() == needed && heartbeats.getFirst() > quorumHeard;
+        heartbeats.addAll(Collections.nCopies(pace.factor(), clock.now()));
         return asked && !clock.isWithin(timeout, quorumHeard);
+    }
+
+    /** Returns the intervals in half a timeout. At a slower pace answers are late, so the stretched one counts. */
+    private long needed() {
+        Duration timeout = pace.factor() > 1
+                ? clock.electionTimeout().max()
+                : clock.timing().electionMax();
+        return Math.max(1, timeout.dividedBy(clock.timing().heartbeat()) / 2);
     }
 }

@@ -7,19 +7,13 @@ import io.balsa.role.time.Clock;
 import io.balsa.role.time.HeartbeatPace;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Heartbeats at a slower pace, with an election timeout of 2 to 4 s that their delay does not stretch. */
+/** Heartbeats at a slower pace, by default with an election timeout of 2 to 4 s that their delay does not stretch. */
 final class SlowHeartbeatsTest {
     private static final Duration DELAY = Duration.ofMillis(400);
-    private static final Timing TIMING = new Timing(
-            Duration.ofMillis(100),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(4),
-            Duration.ofMillis(300),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(5),
-            10);
+    private static final Timing TIMING = timing(2_000);
 
     private long now;
 
@@ -36,15 +30,25 @@ final class SlowHeartbeatsTest {
     }
 
     @Test
+    void afterAPauseALeaderAsksForHalfOfTheStretchedTimeout() {
+        HeartbeatPace pace = new HeartbeatPace(timing(500));
+        Clock clock = new Clock(null, timing(500), () -> now, () -> 0, new SplittableRandom(1));
+        IntStream.range(0, 3).forEach(election -> clock.countElection()); // doubles the timeout without a timer
+        CheckQuorum check = new CheckQuorum(clock, pace);
+        long resumed = Duration.ofSeconds(5).toNanos();
+
+        now = resumed;
+        Duration interval = pace.begin(now, DELAY.toNanos(), true);
+        while (!check.isLost(0) && now < Duration.ofMinutes(1).toNanos()) {
+            now += interval.toNanos();
+        }
+
+        assertThat(Duration.ofNanos(now - resumed)).isEqualTo(DELAY.multipliedBy(3));
+    }
+
+    @Test
     void theIntervalStaysWithinHalfOfTheElectionTimeout() {
-        Timing tight = new Timing(
-                Duration.ofMillis(100),
-                Duration.ofMillis(300),
-                Duration.ofMillis(600),
-                Duration.ofMillis(300),
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(5),
-                10);
+        Timing tight = timing(300);
 
         assertThat(new HeartbeatPace(tight).begin(0, Duration.ofMillis(110).toNanos(), true))
                 .isEqualTo(tight.heartbeat());
@@ -53,5 +57,16 @@ final class SlowHeartbeatsTest {
     @Test
     void aHeartbeatIsReportedAsLateWellBeforeTheElectionTimeout() {
         assertThat(HeartbeatPace.lateAfter(TIMING, DELAY.toNanos())).isEqualTo(Duration.ofMillis(1600));
+    }
+
+    private static Timing timing(int shortestTimeoutMillis) {
+        return new Timing(
+                Duration.ofMillis(100),
+                Duration.ofMillis(shortestTimeoutMillis),
+                Duration.ofMillis(2L * shortestTimeoutMillis),
+                Duration.ofMillis(300),
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(5),
+                10);
     }
 }
