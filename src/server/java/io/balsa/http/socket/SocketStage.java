@@ -84,8 +84,8 @@ public final class SocketStage extends GraphStage<FlowShape<ByteString, ByteStri
         private boolean blocked;
         private boolean closing;
 
-        /** How the socket is closed when the stage stops. A reset tells the client that its answer is incomplete. */
-        private Tcp.Command farewell = TcpMessage.abort();
+        /** Whether the socket has been told to close in order. */
+        private boolean finished;
 
         Logic(OpenConnection connection) {
             super(shape);
@@ -150,6 +150,8 @@ public final class SocketStage extends GraphStage<FlowShape<ByteString, ByteStri
                 send();
             } else if (event instanceof Tcp.ConnectionClosed closed && closed.isPeerClosed()) {
                 complete(toServer);
+            } else if (event instanceof Tcp.ConnectionClosed && finished) {
+                completeStage();
             } else if (event instanceof Tcp.ConnectionClosed
                     || event instanceof Tcp.CommandFailed
                     || event instanceof Terminated) {
@@ -238,9 +240,17 @@ public final class SocketStage extends GraphStage<FlowShape<ByteString, ByteStri
             return withoutProgress.compareTo(timeout) >= 0;
         }
 
+        /**
+         * Keeps the slot until the socket is closed. A shutdown waits for all slots, and then resets each socket that
+         * is still open, which may cost its client the last answer.
+         */
         private void close() {
-            farewell = TcpMessage.close();
-            completeStage();
+            if (!finished) {
+                finished = true;
+                tell(TcpMessage.close());
+                cancel(fromServer);
+                complete(toServer);
+            }
         }
 
         private void abort() {
@@ -249,7 +259,10 @@ public final class SocketStage extends GraphStage<FlowShape<ByteString, ByteStri
 
         @Override
         public void postStop() {
-            socket.tell(farewell, ActorRef.noSender());
+            if (!finished) {
+                // A reset tells the client that its answer is incomplete.
+                socket.tell(TcpMessage.abort(), ActorRef.noSender());
+            }
             table.closed(connection);
             connection.ended().complete(Done.getInstance());
         }

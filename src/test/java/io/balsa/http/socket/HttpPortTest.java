@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -181,6 +182,27 @@ final class HttpPortTest {
         socket.expectMessage(LIMIT, TcpMessage.resumeReading());
         assertThat(socket.expectMessageClass(Tcp.Write.class, LIMIT).data().utf8String())
                 .isEqualTo("answer");
+    }
+
+    /** The end of the actor system would reset a socket that is still being closed. */
+    @Test
+    void aConnectionKeepsItsSlotUntilItsSocketIsClosed() {
+        OpenConnection connection = new OpenConnection(table, 0);
+        TestProbe<Tcp.Command> socket = kit.createTestProbe();
+        Flow.<ByteString, ByteString>fromSinkAndSource(Sink.ignore(), Source.empty())
+                .join(new SocketStage(Adapter.toClassic(socket.ref()), table, LIMIT))
+                .addAttributes(Attributes.apply(connection))
+                .run(kit.system());
+        ActorRef stage = socket.expectMessageClass(Tcp.Register.class, LIMIT).handler();
+        socket.expectMessage(LIMIT, TcpMessage.resumeReading());
+        socket.expectMessage(LIMIT, TcpMessage.close());
+
+        socket.expectNoMessage(Duration.ofMillis(200));
+        assertThat(table.isEmpty()).isFalse();
+        stage.tell(Tcp.Closed$.MODULE$, ActorRef.noSender());
+
+        assertThat(connection.ended()).succeedsWithin(LIMIT);
+        assertThat(table.isEmpty()).isTrue();
     }
 
     @Test
