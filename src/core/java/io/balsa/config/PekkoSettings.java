@@ -75,7 +75,11 @@ public final class PekkoSettings {
 
     private static final String FEWEST_THREADS = "raft.transport-dispatcher.thread-pool-executor.core-pool-size-min";
     private static final String FEWEST_FOR_HTTP = "raft.http-dispatcher.thread-pool-executor.core-pool-size-min";
-    private static final int FEWEST_WITH_TLS = 4;
+    private static final String MOST_THREADS = "raft.transport-dispatcher.thread-pool-executor.core-pool-size-max";
+    private static final int FEWEST_WITH_HTTPS = 4;
+
+    /** A new peer causes four handshakes at once. This is enough for two new peers, and for the messages meanwhile. */
+    private static final int THREADS_WITH_TLS = 12;
 
     private PekkoSettings() {}
 
@@ -104,7 +108,7 @@ public final class PekkoSettings {
         // Handshakes take long, and the files of keys and tokens may be on a disk that hangs.
         boolean mayWait = isSwitchedOn(config, HTTPS) || !isDefault(config, "raft.http.token-file");
         if (mayWait && isDefault(config, FEWEST_FOR_HTTP)) {
-            complete = complete.withValue(FEWEST_FOR_HTTP, ConfigValueFactory.fromAnyRef(FEWEST_WITH_TLS, HTTPS));
+            complete = complete.withValue(FEWEST_FOR_HTTP, ConfigValueFactory.fromAnyRef(FEWEST_WITH_HTTPS, HTTPS));
         }
         return isSwitchedOn(config, TLS) ? withTls(complete) : complete;
     }
@@ -150,9 +154,12 @@ public final class PekkoSettings {
                 .withValue(
                         ARTERY + "ssl.ssl-engine-provider",
                         ConfigValueFactory.fromAnyRef(ActorSystemCheck.TLS_ENGINE, TLS));
-        return isDefault(config, FEWEST_THREADS)
-                ? secure.withValue(FEWEST_THREADS, ConfigValueFactory.fromAnyRef(FEWEST_WITH_TLS, TLS))
-                : secure;
+        for (String bound : List.of(FEWEST_THREADS, MOST_THREADS)) {
+            if (isDefault(config, bound)) {
+                secure = secure.withValue(bound, ConfigValueFactory.fromAnyRef(THREADS_WITH_TLS, TLS));
+            }
+        }
+        return secure;
     }
 
     /**

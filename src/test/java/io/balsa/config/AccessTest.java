@@ -84,7 +84,9 @@ final class AccessTest {
 
         assertThat(node("").actorSystemConfig().getInt(fewest)).isEqualTo(1);
         assertThat(node("raft.tls.enabled = on").actorSystemConfig().getInt(fewest))
-                .isEqualTo(4);
+                .isEqualTo(12);
+        assertThat(node("raft.tls.enabled = on").actorSystemConfig().getInt(fewest.replace("-min", "-max")))
+                .isEqualTo(12);
         assertThat(node("raft.tls.enabled = on, " + fewest + " = 2")
                         .actorSystemConfig()
                         .getInt(fewest))
