@@ -82,6 +82,13 @@ final class Follower extends Role {
         return enter(server, reason);
     }
 
+    /** Makes a follower of a leader that has lost its majority (thesis §6.2). */
+    static Follower withoutMajority(Server server, String reason) {
+        Follower follower = enter(server, reason);
+        follower.campaignTimer.onMajorityLost();
+        return follower;
+    }
+
     private static Follower enter(Server server, String reason) {
         Node node = server.node();
         node.clock().heartbeats().stop();
@@ -419,6 +426,9 @@ final class Follower extends Role {
 
     @Override
     Behavior<RaftMessage> onPreVote(PreVote.Request request) {
+        if (request.term() > term && leader.equals(Optional.of(request.from()))) {
+            campaignTimer.onLeaderCampaigns();
+        }
         if (!request.last().isAtLeastAsUpToDateAs(node.log().last())) {
             campaignTimer.onCandidateBehind();
         }

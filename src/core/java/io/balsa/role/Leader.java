@@ -311,7 +311,7 @@ final class Leader extends Role implements Replica.Proposer {
         if (beats && checkQuorum.isLost(followers.quorumHeard())) {
             finishPendingWork();
             String silence = node.clock().millisSince(followers.quorumHeard()) + " ms";
-            return Follower.inSameTerm(server, "no majority heard for " + silence);
+            return Follower.withoutMajority(server, "no majority heard for " + silence);
         }
         if (node.otherHistories().forbidsLeading()) {
             finishPendingWork();

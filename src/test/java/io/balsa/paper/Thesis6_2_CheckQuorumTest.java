@@ -44,6 +44,18 @@ final class Thesis6_2_CheckQuorumTest {
         assertThat(cluster.leader()).isIn(S2, S3);
     }
 
+    @Test
+    void aLeaderWhoseAnswersWereOnlyLateIsElectedAgainBeforeAnyTimeout() {
+        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle().runFor(Duration.ofSeconds(1));
+        long term = cluster.term(S1);
+        cluster.silence(S2, S1).silence(S3, S1);
+        cluster.until(() -> !cluster.roleOf(S1).equals("Leader"), "the leader steps down");
+
+        cluster.heal().runFor(Duration.ofMillis(150));
+
+        cluster.expect(S1).leads().term(term + 1);
+    }
+
     /** In a bridge (S3 hears both sides, which do not hear each other) a majority makes progress. */
     @Test
     void aBridgeStillHasALeader() {

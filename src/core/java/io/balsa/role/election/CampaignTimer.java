@@ -32,7 +32,10 @@ public final class CampaignTimer {
     /** Whether the leader's connection has ended since its last message. */
     private boolean closed;
 
-    /** Whether the timer fires early for that reason. */
+    /** Whether the leader has asked for pre-votes since its last message as a leader. */
+    private boolean steppedDown;
+
+    /** Whether the timer fires before the election timeout. */
     private boolean isEarly;
 
     /** Whether the pulses of the leader's node replace its heartbeats, so that no timer runs. */
@@ -56,6 +59,7 @@ public final class CampaignTimer {
         deferredToPreferred = false;
         timeoutsInARow = 0;
         closed = false;
+        steppedDown = false;
         isEarly = false;
     }
 
@@ -95,6 +99,19 @@ public final class CampaignTimer {
         }
     }
 
+    /**
+     * This server has just stepped down. The answers of its followers may only be late, and then nobody else would
+     * campaign for a whole timeout. So it asks for pre-votes after one heartbeat interval.
+     */
+    public void onMajorityLost() {
+        campaignEarly(node.clock().timing().heartbeat());
+    }
+
+    /** The leader asks for pre-votes, so it leads no longer. Promises to it remain in force. */
+    public void onLeaderCampaigns() {
+        steppedDown = true;
+    }
+
     /** A candidate lacks entries of this server. If the leader's connection has ended, this server takes its turn. */
     public void onCandidateBehind() {
         if (closed && node.replica().priority() > 0) {
@@ -127,6 +144,7 @@ public final class CampaignTimer {
         // Only the leader's own delay counts, so that a slow follower does not hold up the election of a quick one.
         long delay = node.peers().majorityDelayOf(leader);
         return !closed
+                && !steppedDown
                 && node.clock()
                         .isWithin(
                                 ElectionTimeout.forDelay(node.clock().timing(), delay)
