@@ -309,9 +309,7 @@ final class Leader extends Role implements Replica.Proposer {
 
         followers.onTick(beats);
         if (beats && checkQuorum.isLost(followers.quorumHeard())) {
-            finishPendingWork();
-            String silence = node.clock().millisSince(followers.quorumHeard()) + " ms";
-            return Follower.withoutMajority(server, "no majority heard for " + silence);
+            return onMajorityLost();
         }
         if (node.otherHistories().forbidsLeading()) {
             finishPendingWork();
@@ -329,6 +327,14 @@ final class Leader extends Role implements Replica.Proposer {
         node.clock().heartbeats().restFor(beats ? 0 : untilWork());
         hasRested = node.clock().heartbeats().isResting();
         return leadershipTransfer.mustStepDown() ? stepDown("it is suspended") : reconfigure();
+    }
+
+    /** A leader that was about to hand over leaves the next election to the others. */
+    private Behavior<RaftMessage> onMajorityLost() {
+        boolean wasHandingOver = leadershipTransfer.blocksNewCommands();
+        finishPendingWork();
+        String reason = "no majority heard for " + node.clock().millisSince(followers.quorumHeard()) + " ms";
+        return wasHandingOver ? Follower.inSameTerm(server, reason) : Follower.withoutMajority(server, reason);
     }
 
     private void doPeriodicWork() {

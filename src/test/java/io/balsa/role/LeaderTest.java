@@ -292,6 +292,21 @@ final class LeaderTest {
     }
 
     @Test
+    void aLeaderThatLosesItsMajorityWhileItStopsDoesNotCampaignEarly() {
+        TestProbe<Local.Resigned> stopping = server.kit().createTestProbe();
+        server.pass(ServerHarness.SHORTEST_TIMEOUT);
+        server.tell(new Local.Resign(stopping.getRef()));
+        for (int i = 0; i < 100 && server.role().equals(Leader.NAME); i++) {
+            server.pass(10);
+        }
+        stopping.receiveMessage();
+
+        server.pass(ServerHarness.SHORTEST_TIMEOUT - 20);
+
+        assertThat(server.role()).isEqualTo(Follower.NAME);
+    }
+
+    @Test
     void continuesToLeadWhenNoServerTakesOver() {
         follow(N2, 2);
         TestProbe<Local.Resigned> stopping = server.kit().createTestProbe();
