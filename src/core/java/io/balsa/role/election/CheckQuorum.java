@@ -43,8 +43,23 @@ public final class CheckQuorum {
             heartbeats.removeFirst();
         }
         boolean asked = heartbeats.size() == needed && heartbeats.getFirst() > quorumHeard;
-        heartbeats.addAll(Collections.nCopies(pace.factor(), clock.now()));
+        heartbeats.addAll(Collections.nCopies(weight(), clock.now()));
         return asked && !clock.isWithin(timeout, quorumHeard);
+    }
+
+    /**
+     * Returns for how many intervals this heartbeat counts. At a slower pace, these are all since the one before, which
+     * may be many if ticks are late. A pause counts for a third of the shortest timeout at most.
+     */
+    private int weight() {
+        if (pace.factor() == 1 || heartbeats.isEmpty()) {
+            return pace.factor();
+        }
+        long counted = Math.min(
+                clock.now() - heartbeats.getLast(),
+                clock.electionTimeout().min().toNanos() / 3);
+        return (int)
+                Math.max(pace.factor(), counted / clock.timing().heartbeat().toNanos());
     }
 
     /** Returns the intervals in half a timeout. At a slower pace answers are late, so the stretched one counts. */

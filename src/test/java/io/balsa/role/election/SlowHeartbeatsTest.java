@@ -47,6 +47,20 @@ final class SlowHeartbeatsTest {
     }
 
     @Test
+    void aLeaderWhoseTicksAreLateStepsDownAfterTheSameTime() {
+        Timing timing = timing(6_000);
+        HeartbeatPace pace = new HeartbeatPace(timing);
+        CheckQuorum check = new CheckQuorum(new Clock(null, timing, () -> now, () -> 0, new SplittableRandom(1)), pace);
+
+        pace.begin(now, DELAY.toNanos(), true);
+        do {
+            now += Duration.ofSeconds(2).toNanos();
+        } while (!check.isLost(0) && now < Duration.ofMinutes(1).toNanos());
+
+        assertThat(Duration.ofNanos(now)).isEqualTo(timing.electionMax());
+    }
+
+    @Test
     void theIntervalStaysWithinHalfOfTheElectionTimeout() {
         Timing tight = timing(300);
 
