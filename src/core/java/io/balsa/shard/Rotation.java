@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Takes the elements of a collection in turns, so that the work of a round does not grow with their number. */
+/** Takes the elements of a collection in turns, so that a round visits a limited number of them. */
 final class Rotation {
     private final int mostPerRound;
     private int first;
