@@ -289,15 +289,15 @@ final class Leader extends Role implements Replica.Proposer {
 
     private Behavior<RaftMessage> onTick() {
         long now = node.clock().now();
-        if (!hasRested && (server.vouching().skips(node.clock().heartbeats()) || pace.skips(now))) {
+        // A lease does not grow with the delay, so its heartbeats keep their interval.
+        boolean slowsDown =
+                !replication.lease().needsPromises() && !server.vouching().isCrowded() && server.isShortOfCpu();
+        long delay = slowsDown ? node.peers().majorityDelay() : 0;
+        if (!hasRested && (server.vouching().skips(node.clock().heartbeats()) || pace.skips(now, delay))) {
             return this;
         }
         server.dropQueuedTicks(node.clock().heartbeats());
-        // A lease does not grow with the delay, so its heartbeats keep their interval.
-        boolean slowsDown = server.isShortOfCpu()
-                && !replication.lease().needsPromises()
-                && !server.vouching().isCrowded();
-        pace.begin(now, node.peers().majorityDelay(), slowsDown);
+        pace.begin(now, delay);
         return onHeartbeat();
     }
 

@@ -131,8 +131,9 @@ final class Pulses {
         }
         Collections.sort(delays);
         majorityDelay = delays.isEmpty() ? majorityDelay : delays.get((delays.size() - 1) / 2);
-        if (!pace.skips(now)) {
-            Duration next = pace.begin(now, majorityDelay, isShortOfCpu());
+        long slowedBy = isShortOfCpu() ? majorityDelay : 0;
+        if (!pace.skips(now, slowedBy)) {
+            Duration next = pace.begin(now, slowedBy);
             links.forEach((peer, link) -> link.send(voters.containsKey(peer), majorityDelay, next));
         }
     }

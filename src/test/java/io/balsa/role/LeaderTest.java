@@ -294,8 +294,9 @@ final class LeaderTest {
     @Test
     void aLeaderThatLosesItsMajorityWhileItStopsDoesNotCampaignEarly() {
         TestProbe<Local.Resigned> stopping = server.kit().createTestProbe();
-        server.pass(ServerHarness.SHORTEST_TIMEOUT);
+        server.pass(ServerHarness.SHORTEST_TIMEOUT / 2);
         server.tell(new Local.Resign(stopping.getRef()));
+        assertThat(server.role()).isEqualTo(Leader.NAME);
         for (int i = 0; i < 100 && server.role().equals(Leader.NAME); i++) {
             server.pass(10);
         }

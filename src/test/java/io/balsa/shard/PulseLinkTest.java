@@ -91,9 +91,9 @@ final class PulseLinkTest {
         assertThat(pulses.lacksMajority("a-0")).isTrue();
     }
 
-    /** The pulses of n2 come at every sixth tick, and so are late. */
+    /** The pulses of n2 come at every fifth tick, and so are late. */
     @ParameterizedTest
-    @CsvSource({"true, 6, 4", "true, 1, 1", "false, 6, 1"})
+    @CsvSource({"true, 5, 4", "true, 1, 1", "false, 5, 1"})
     void aNodeThatIsShortOfCpuSendsFewerPulsesWhileThoseOfItsPeersAreLate(
             boolean isShortOfCpu, int ticksOfPeer, int ticksBetweenPulses) {
         Environment node = environment(N1, 0);

@@ -3,6 +3,8 @@ package io.balsa.role.time;
 import io.balsa.InternalApi;
 import io.balsa.config.Settings.Timing;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Lengthens the interval of heartbeats or pulses while a node is short of CPU and its messages are late. They are most
@@ -14,7 +16,11 @@ import java.time.Duration;
  */
 @InternalApi
 public final class HeartbeatPace {
-    private static final int SLOWEST = 4;
+    /**
+     * The longest interval, in configured minimum election timeouts. A measured delay at most halves in that time, so
+     * the timeouts of the receivers stay above the interval.
+     */
+    private static final int SLOWEST = 2;
 
     private final Timing timing;
     private Duration interval;
@@ -39,7 +45,8 @@ public final class HeartbeatPace {
 
     private static Duration longestInterval(Timing timing, long delay) {
         long heartbeat = timing.heartbeat().toNanos();
-        long wanted = Math.min((delay + heartbeat - 1) / heartbeat, SLOWEST);
+        long wanted =
+                Math.min(delay + heartbeat - 1, SLOWEST * timing.electionMin().toNanos()) / heartbeat;
         long allowed = ElectionTimeout.forDelay(timing, delay).min().toNanos() / 2 / heartbeat;
         return Duration.ofNanos(heartbeat * Math.max(1, Math.min(wanted, allowed)));
     }
@@ -49,8 +56,14 @@ public final class HeartbeatPace {
         return Math.toIntExact(interval.toNanos() / timing.heartbeat().toNanos());
     }
 
-    /** Returns whether this tick sends nothing, because a later one is closer to the end of the interval. */
-    public boolean skips(long now) {
+    /**
+     * Returns whether this tick sends nothing, because a later one is closer to the end of the interval. If the delay
+     * has fallen meanwhile, as when a quick peer has returned, the interval ends earlier.
+     */
+    public boolean skips(long now, long delay) {
+        if (factor() > 1) {
+            interval = Collections.min(List.of(interval, longestInterval(timing, delay)));
+        }
         return factor() > 1
                 && now - sentAt < interval.toNanos() - timing.heartbeat().toNanos() / 2;
     }
@@ -58,11 +71,11 @@ public final class HeartbeatPace {
     /**
      * Begins an interval, and returns its length.
      *
-     * @param delay the delay of messages in nanoseconds, as the receivers are told
+     * @param delay the delay of messages in nanoseconds, as the receivers are told; 0 for the configured interval
      */
-    public Duration begin(long now, long delay, boolean slowsDown) {
+    public Duration begin(long now, long delay) {
         sentAt = now;
-        interval = slowsDown ? longestInterval(timing, delay) : timing.heartbeat();
+        interval = longestInterval(timing, delay);
         return interval;
     }
 }

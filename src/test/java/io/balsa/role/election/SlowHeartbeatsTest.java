@@ -23,7 +23,7 @@ final class SlowHeartbeatsTest {
         CheckQuorum check = new CheckQuorum(new Clock(null, TIMING, () -> now, () -> 0, new SplittableRandom(1)), pace);
 
         do {
-            now += pace.begin(now, DELAY.toNanos(), true).toNanos();
+            now += pace.begin(now, DELAY.toNanos()).toNanos();
         } while (!check.isLost(0) && now < Duration.ofMinutes(1).toNanos());
 
         assertThat(Duration.ofNanos(now)).isEqualTo(TIMING.electionMax());
@@ -38,7 +38,7 @@ final class SlowHeartbeatsTest {
         long resumed = Duration.ofSeconds(5).toNanos();
 
         now = resumed;
-        Duration interval = pace.begin(now, DELAY.toNanos(), true);
+        Duration interval = pace.begin(now, DELAY.toNanos());
         while (!check.isLost(0) && now < Duration.ofMinutes(1).toNanos()) {
             now += interval.toNanos();
         }
@@ -52,7 +52,7 @@ final class SlowHeartbeatsTest {
         HeartbeatPace pace = new HeartbeatPace(timing);
         CheckQuorum check = new CheckQuorum(new Clock(null, timing, () -> now, () -> 0, new SplittableRandom(1)), pace);
 
-        pace.begin(now, DELAY.toNanos(), true);
+        pace.begin(now, DELAY.toNanos());
         do {
             now += Duration.ofSeconds(2).toNanos();
         } while (!check.isLost(0) && now < Duration.ofMinutes(1).toNanos());
@@ -61,10 +61,28 @@ final class SlowHeartbeatsTest {
     }
 
     @Test
+    void theIntervalFollowsTheDelayUpToTwoConfiguredTimeouts() {
+        HeartbeatPace pace = new HeartbeatPace(timing(500));
+
+        assertThat(pace.begin(0, Duration.ofMillis(750).toNanos())).isEqualTo(Duration.ofMillis(800));
+        assertThat(pace.begin(0, Duration.ofSeconds(4).toNanos())).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aLongIntervalEndsWhenTheDelayFalls() {
+        HeartbeatPace pace = new HeartbeatPace(timing(500));
+        long slow = Duration.ofSeconds(1).toNanos();
+        pace.begin(0, slow);
+
+        assertThat(pace.skips(Duration.ofMillis(300).toNanos(), slow)).isTrue();
+        assertThat(pace.skips(Duration.ofMillis(400).toNanos(), 0)).isFalse();
+    }
+
+    @Test
     void theIntervalStaysWithinHalfOfTheElectionTimeout() {
         Timing tight = timing(300);
 
-        assertThat(new HeartbeatPace(tight).begin(0, Duration.ofMillis(110).toNanos(), true))
+        assertThat(new HeartbeatPace(tight).begin(0, Duration.ofMillis(110).toNanos()))
                 .isEqualTo(tight.heartbeat());
     }
 
