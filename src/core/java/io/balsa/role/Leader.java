@@ -289,16 +289,22 @@ final class Leader extends Role implements Replica.Proposer {
 
     private Behavior<RaftMessage> onTick() {
         long now = node.clock().now();
-        // A lease does not grow with the delay, so its heartbeats keep their interval.
-        boolean slowsDown =
-                !replication.lease().needsPromises() && !server.vouching().isCrowded() && server.isShortOfCpu();
-        long delay = slowsDown ? node.peers().majorityDelay() : 0;
+        long delay = pacingDelay();
         if (!hasRested && (server.vouching().skips(node.clock().heartbeats()) || pace.skips(now, delay))) {
             return this;
         }
         server.dropQueuedTicks(node.clock().heartbeats());
         pace.begin(now, delay);
         return onHeartbeat();
+    }
+
+    /** A lease does not grow with the delay, so its heartbeats keep their interval. */
+    private long pacingDelay() {
+        if (replication.lease().needsPromises() || server.vouching().isCrowded() || !server.isShortOfCpu()) {
+            return 0;
+        }
+        long delay = node.peers().majorityDelay();
+        return server.vouching().coversAllPeers() ? delay : pace.withoutPulses(delay);
     }
 
     /** Steps down when the leader has lost its majority (thesis §6.2), or sends heartbeats and checks timeouts. */

@@ -127,7 +127,7 @@ final class SlowPeersTest {
 
     @ParameterizedTest
     @CsvSource({
-        "true, 600, false, 2",
+        "true, 600, false, 3",
         "true, 250, false, 4",
         "true, 150, false, 6",
         "true, 100, false, 12",
@@ -148,7 +148,7 @@ final class SlowPeersTest {
 
     @Test
     void suchALeaderLeavesOutNoTickThatIsLateByItself() {
-        leadSlowly(true, 400);
+        leadSlowly(true, 600);
         answeredRoundsIn(800);
 
         for (int tick = 0; tick < 3; tick++) {

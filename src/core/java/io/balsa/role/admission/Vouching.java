@@ -105,10 +105,15 @@ public final class Vouching {
      * delay.
      */
     public boolean skips(Ticker ticker) {
-        return !accepted.isEmpty()
-                && accepted.size() == node.configuration().members().size() - 1
+        return coversAllPeers()
                 && ticker.skips(
                         presence.orElseThrow().host().crowding(), node.peers().majorityDelay());
+    }
+
+    /** Whether all other members are voters that can rely on pulses instead of heartbeats. */
+    public boolean coversAllPeers() {
+        return !accepted.isEmpty()
+                && accepted.size() == node.configuration().members().size() - 1;
     }
 
     /** Whether so many shards are awake that {@link #skips} slows their ticks down. */

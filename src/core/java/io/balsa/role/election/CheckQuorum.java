@@ -23,6 +23,8 @@ public final class CheckQuorum {
     /** When the newest heartbeats were sent, oldest first. At a slower pace, each counts several times. */
     private final Deque<Long> heartbeats = new ArrayDeque<>();
 
+    private int lastFactor = 1;
+
     public CheckQuorum(Clock clock, HeartbeatPace pace) {
         this.clock = clock;
         this.pace = pace;
@@ -38,6 +40,10 @@ public final class CheckQuorum {
             return false;
         }
         Duration timeout = clock.electionTimeout().max().minus(clock.timing().heartbeat());
+        if (pace.factor() * 2 < lastFactor) {
+            heartbeats.clear(); // they were sent too seldom for the shorter timeout
+        }
+        lastFactor = pace.factor();
         long needed = needed();
         while (heartbeats.size() > needed) {
             heartbeats.removeFirst();

@@ -22,6 +22,9 @@ public final class HeartbeatPace {
      */
     private static final int SLOWEST = 2;
 
+    /** The longest interval, in configured ones, for receivers that may not have been told the delay yet. */
+    private static final int SLOWEST_UNANNOUNCED = 4;
+
     private final Timing timing;
     private Duration interval;
     private long sentAt;
@@ -49,6 +52,11 @@ public final class HeartbeatPace {
                 Math.min(delay + heartbeat - 1, SLOWEST * timing.electionMin().toNanos()) / heartbeat;
         long allowed = ElectionTimeout.forDelay(timing, delay).min().toNanos() / 2 / heartbeat;
         return Duration.ofNanos(heartbeat * Math.max(1, Math.min(wanted, allowed)));
+    }
+
+    /** Limits a delay for receivers whose timers depend on heartbeats. Only a pulse carries the delay that paces it. */
+    public long withoutPulses(long delay) {
+        return Math.min(delay, SLOWEST_UNANNOUNCED * timing.heartbeat().toNanos());
     }
 
     /** Returns how many configured intervals the present one lasts. */

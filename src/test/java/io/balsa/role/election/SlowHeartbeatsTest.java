@@ -79,6 +79,24 @@ final class SlowHeartbeatsTest {
     }
 
     @Test
+    void aLeaderAsksAnewWhenItsPaceBecomesQuick() {
+        HeartbeatPace pace = new HeartbeatPace(timing(500));
+        Clock clock = new Clock(null, timing(500), () -> now, () -> 0, new SplittableRandom(1));
+        CheckQuorum check = new CheckQuorum(clock, pace);
+        now = Duration.ofMillis(50).toNanos();
+        pace.begin(now, Duration.ofSeconds(1).toNanos());
+        assertThat(check.isLost(0)).isFalse();
+
+        now = Duration.ofMillis(950).toNanos();
+        Duration interval = pace.begin(now, 0);
+        while (!check.isLost(0) && now < Duration.ofMinutes(1).toNanos()) {
+            now += interval.toNanos();
+        }
+
+        assertThat(Duration.ofNanos(now)).isEqualTo(Duration.ofMillis(950 + 500));
+    }
+
+    @Test
     void theIntervalStaysWithinHalfOfTheElectionTimeout() {
         Timing tight = timing(300);
 
