@@ -3,7 +3,6 @@ package io.balsa.it.longrun;
 import io.balsa.history.BrokenPromise;
 import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Version;
-import io.balsa.model.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,8 +41,8 @@ final class LongRun {
     }
 
     /**
-     * @param args minutes, seed, seconds of patience, the last release's distribution, the only faults or "", and
-     *     whether there are shards
+     * @param args minutes, seed, seconds of patience, the last release's distribution, the only faults or "",
+     *     whether there are shards, and the format level at which the cluster begins
      */
     public static void main(String... args) {
         Timeouts.useShipped(true);
@@ -57,7 +56,7 @@ final class LongRun {
                         .toList(),
                 Boolean.parseBoolean(args[5]));
         try {
-            String summary = run.run(new Version(Path.of(args[3])));
+            String summary = run.run(new Version(Path.of(args[3])), Integer.parseInt(args[6]));
             System.out.println("PASSED\n" + summary);
             System.exit(0);
         } catch (Throwable failure) {
@@ -67,7 +66,7 @@ final class LongRun {
         }
     }
 
-    private String run(Version released) throws Exception {
+    private String run(Version released, int firstLevel) throws Exception {
         try (History history = new History(folder.resolve("history.jsonl"));
                 FiveNodes nodes = new FiveNodes(folder, released, hasShards, vigil);
                 Clients clients = new Clients(nodes, history, vigil);
@@ -80,6 +79,8 @@ final class LongRun {
                     new Mistakes(nodes, operator, clients, vigil));
             Rounds rounds = new Rounds(nodes, injection, operator, history, vigil, new SplittableRandom(seed));
             try {
+                nodes.startAll();
+                operator.awaitFormats(firstLevel);
                 return play(nodes, operator, clients, history, rounds);
             } catch (Exception | AssertionError failure) {
                 history.note("fails: " + failure);
@@ -99,8 +100,6 @@ final class LongRun {
 
     private String play(FiveNodes nodes, Operator operator, Clients clients, History history, Rounds rounds)
             throws Exception {
-        nodes.startAll();
-        operator.awaitFormats(FormatLevel.NEWEST);
         operator.awaitSound();
         clients.start(new SplittableRandom(seed));
         rounds.awaitProgress();

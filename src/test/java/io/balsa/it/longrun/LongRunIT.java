@@ -6,6 +6,7 @@ import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.NamespaceHosts;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Version;
+import io.balsa.model.FormatLevel;
 import io.balsa.released.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,8 @@ final class LongRunIT {
                 new ArrayList<>(JavaPrograms.on(System.getProperty("java.class.path"), LongRun.class, options));
         command.addAll(
                 List.of(MINUTES + "", SEED + "", PATIENCE + "", released.home().toString(), ONLY, SHARDS + ""));
+        boolean beginsWithRelease = ONLY.isEmpty() && !SHARDS;
+        command.add(String.valueOf(beginsWithRelease ? Release.last().formatLevel() : FormatLevel.NEWEST));
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start(NAME, NamespaceHosts.apart(command.toArray(String[]::new)));
             long end = System.nanoTime() + LIMIT.toNanos();
