@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs {@link LongRun} in a new folder below {@code target/long-run}. {@code -Dbalsa.longrun.minutes} is its
@@ -39,7 +40,9 @@ final class LongRunIT {
 
     private static final String NAME = "run";
 
+    /** {@link #LIMIT} ends the run. JUnit's default limit would end a sound one. */
     @Test
+    @Timeout(value = 7, unit = TimeUnit.DAYS)
     void nothingIsLostAndNothingGrows() throws Exception {
         NamespaceHosts.require(NamespaceHosts.apart("nft", "list", "ruleset").toArray(String[]::new));
         Path all = Files.createDirectories(Path.of("target", "long-run").toAbsolutePath());

@@ -18,8 +18,8 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Status;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ShardStatus;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +45,7 @@ final class Operator implements AutoCloseable {
     private final Vigil vigil;
     private final Connection connection;
     private final Admin admin;
+    private final OldReplicas oldReplicas;
     private final Set<String> drained = new TreeSet<>();
 
     Operator(FiveNodes nodes, Vigil vigil) {
@@ -52,6 +53,7 @@ final class Operator implements AutoCloseable {
         this.vigil = vigil;
         this.connection = nodes.connect(ClientKind.ACTOR, ConfigFactory.parseString("raft.client.timeout = 10 s"));
         this.admin = connection.admin();
+        this.oldReplicas = new OldReplicas(nodes);
     }
 
     Optional<String> leader() {
@@ -150,7 +152,8 @@ final class Operator implements AutoCloseable {
 
     /**
      * Waits until all five nodes vote, have no alarm, and have applied what any of them has at the first answer.
-     * Then waits for the end of all moves, and for the same in each shard.
+     * Then waits for the end of all moves, and for the same in each shard. The alarm {@code folder-kept} counts only at
+     * the end, because a folder can be compared only with a shard that is at rest.
      */
     void awaitSound() throws Exception {
         awaitSound("a sound cluster", admin, FiveNodes.ALL);
@@ -164,8 +167,37 @@ final class Operator implements AutoCloseable {
         }
         vigil.await(
                 "the deletion of old replicas",
-                () -> layout.stream().flatMap(this::surplusFolders).toList());
+                () -> layout.stream().flatMap(oldReplicas::surplus).toList());
+        for (String id : FiveNodes.ALL) {
+            removeKeptFolders(id, layout);
+        }
         nodes.forgetFullDisks();
+    }
+
+    private void removeKeptFolders(String id, List<ShardStatus> layout) throws Exception {
+        for (ShardStatus shard : layout) {
+            for (Path folder : oldReplicas.kept(id, shard)) {
+                awaitAlarmOfKeptFolder(id, true);
+                oldReplicas.checkAndRemove(folder, shard);
+            }
+        }
+        awaitAlarmOfKeptFolder(id, false);
+    }
+
+    private void awaitAlarmOfKeptFolder(String id, boolean raised) throws Exception {
+        Predicate<Status> isSo = status -> status.alarms().stream().anyMatch(Operator::isOfKeptFolder) == raised;
+        vigil.await((raised ? "the alarm " : "the end of the alarm ") + Alarm.FOLDER_KEPT, () -> {
+            nodes.restartAfterFullDisks();
+            return attempt(statusOf(id), own -> isSo.test(own) ? List.of() : List.of(id));
+        });
+    }
+
+    private static boolean isOfKeptFolder(Alarm alarm) {
+        return alarm.name().equals(Alarm.FOLDER_KEPT);
+    }
+
+    int removedFolders() {
+        return oldReplicas.removed();
     }
 
     private void awaitSound(String what, Admin group, List<String> voters) throws Exception {
@@ -195,14 +227,6 @@ final class Operator implements AutoCloseable {
             });
         });
         return last.get();
-    }
-
-    private Stream<String> surplusFolders(ShardStatus shard) {
-        return FiveNodes.ALL.stream()
-                .filter(id -> !shard.concerns(id))
-                .map(id -> nodes.disk(id).resolve(id).resolve(shard.group()))
-                .filter(Files::exists)
-                .map(Path::toString);
     }
 
     private CompletionStage<AdminReply.ShardList> shardList(String id) {
@@ -250,7 +274,7 @@ final class Operator implements AutoCloseable {
     private static boolean isSound(Member member, long applied) {
         return member.voter()
                 && member.appliedIndex().orElse(-1) >= applied
-                && member.alarms().isEmpty();
+                && member.alarms().stream().allMatch(Operator::isOfKeptFolder);
     }
 
     void compareReplicas() throws Exception {

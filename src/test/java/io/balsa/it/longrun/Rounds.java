@@ -250,8 +250,10 @@ final class Rounds {
     List<String> rows() {
         List<String> rows = new ArrayList<>();
         rows.add("| rounds of faults | " + count + ", of them " + outageCount + " outages |");
-        nodes.shards()
-                .ifPresent(set -> rows.add("| drains and balances of " + set.count() + " shards | " + plans + " |"));
+        nodes.shards().ifPresent(set -> {
+            rows.add("| drains and balances of " + set.count() + " shards | " + plans + " |");
+            rows.add("| old replicas that were kept, checked and removed | " + operator.removedFolders() + " |");
+        });
         counts.forEach((fault, times) -> rows.add("| " + HistoryLine.word(fault) + " | " + times + " |"));
         rows.add(String.format(
                 Locale.ROOT,

@@ -7,6 +7,7 @@
  * Rounds         chooses faults and victims from the seed; Injection begins and ends each Fault
  * FiveNodes      the processes, with their namespaces, disks, certificates and versions
  * Operator       changes members and the leader, and moves shards; Backups saves and restores
+ * OldReplicas    the folders that shards leave behind
  * Mistakes       empty folders, old copies and a needless recovery, each with its way back
  * Clients        the connections, each with its Workers
  * History        writes each operation to a file, and passes it to the checks in io.balsa.history
