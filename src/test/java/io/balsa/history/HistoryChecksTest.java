@@ -15,6 +15,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.history.HistoryLine.Kind;
 import io.balsa.history.HistoryLine.Result;
+import io.balsa.model.EntryId;
+import io.balsa.model.Lineage;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
@@ -162,6 +164,24 @@ final class HistoryChecksTest {
         sampled(i -> i % 4 == 3 && i > 20 ? 500 : 100).judge();
 
         assertThatThrownBy(sampled(i -> 100 + 2L * i)::judge).hasMessageStartingWith("Resources stay flat");
+    }
+
+    @Test
+    void aKeptFolderDiffersFromItsShardOnlyAfterItsCommittedEntries() {
+        KeptFolder folder = new KeptFolder("kept", new EntryId(105, 2), new EntryId(110, 2));
+        folder.judge(withThirdTermFrom(106));
+        folder.judge(withThirdTermFrom(110));
+        new KeptFolder("kept", EntryId.NONE, folder.last()).judge(withThirdTermFrom(103));
+
+        assertThatThrownBy(() -> folder.judge(withThirdTermFrom(105)))
+                .hasMessageStartingWith("A committed entry is never replaced");
+        assertThatThrownBy(() -> folder.judge(withThirdTermFrom(111)))
+                .hasMessageStartingWith("A node keeps only a folder with entries that its shard lacks");
+        assertThatThrownBy(() -> folder.judge(Lineage.NONE)).hasMessageStartingWith("The shard's terms do not reach");
+    }
+
+    private static Lineage withThirdTermFrom(long index) {
+        return new Lineage(List.of(new Lineage.Term(2, 1, 20), new Lineage.Term(3, index, 30)));
     }
 
     private static Flatness sampled(IntToLongFunction sample) {

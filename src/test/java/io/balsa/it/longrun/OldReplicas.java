@@ -2,9 +2,10 @@ package io.balsa.it.longrun;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.history.BrokenPromise;
+import io.balsa.history.KeptFolder;
 import io.balsa.it.fixture.Shell;
 import io.balsa.model.EntryId;
+import io.balsa.model.Snapshot;
 import io.balsa.protocol.reply.ShardStatus;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.StoredLineage;
@@ -12,8 +13,8 @@ import io.balsa.storage.offline.FolderCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -49,20 +50,18 @@ final class OldReplicas {
     void checkAndRemove(Path kept, ShardStatus shard) throws IOException, InterruptedException {
         Path ofLeader = data(shard.leader().orElseThrow()).resolve(shard.group());
         try (FolderCheck old = FolderCheck.of(FileDisk.readOnly(kept))) {
-            EntryId last = old.last();
-            OptionalLong term = StoredLineage.in(ofLeader).termAt(last.index());
-            String found = "%s ends with %s and is committed up to %s; the leader's term there is %s"
-                    .formatted(kept, last, old.knownCommitted(), term);
-            System.out.println(found);
-            if (term.orElse(last.term()) == last.term()) {
-                throw new BrokenPromise("A node keeps only a folder with entries that its shard lacks", found);
-            }
-            if (old.knownCommitted() >= last.index()) {
-                throw new BrokenPromise("A committed entry is never replaced", found);
-            }
+            KeptFolder folder = new KeptFolder(kept.toString(), committed(old), old.last());
+            System.out.println(folder);
+            folder.judge(StoredLineage.in(ofLeader));
         }
         assertThat(Shell.run("rm", "-r", kept.toString()).err()).isEmpty();
         removed++;
+    }
+
+    private static EntryId committed(FolderCheck folder) {
+        List<EntryId> inLog = new ArrayList<>();
+        folder.forEach(folder.knownCommitted(), folder.knownCommitted(), entry -> inLog.add(entry.id()));
+        return inLog.isEmpty() ? folder.snapshot().map(Snapshot::last).orElse(EntryId.NONE) : inLog.get(0);
     }
 
     int removed() {
