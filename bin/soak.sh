@@ -3,7 +3,7 @@
 # Parts: platforms (Wine, other versions of Pekko, Scala 3, Spring Boot 3, proxies, the browser, older releases, and a
 # short fuzzing), seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak),
 # rounds (long forms of other tests), spring (20 rounds with both versions of Boot), fuzz, long-run (real processes under
-# all faults, for LONG_RUN_MINUTES, by default 120 and then 30 with shards, from LONG_RUN_SEED), release (publishes the
+# all faults, for LONG_RUN_MINUTES, by default 120 and then 60 with shards, from LONG_RUN_SEED), release (publishes the
 # last commit into a folder, and installs it as users do), kubernetes (needs a cluster and two images:
 # src/test/kubernetes/scenario.sh --help).
 # Without PART all run except kubernetes, which uses the cluster that kubectl points at.
@@ -144,7 +144,7 @@ long_run() {
     seed=balsa.longrun.seed=${LONG_RUN_SEED:-$(date +%s)}
     longer LongRunIT "balsa.longrun.minutes=${LONG_RUN_MINUTES:-120}" "$seed"
     verify LongRunIT-shards -Dtest=none -Dit.test=LongRunIT -Dbalsa.longrun.shards=true \
-        "-Dbalsa.longrun.minutes=${LONG_RUN_MINUTES:-30}" "-D$seed"
+        "-Dbalsa.longrun.minutes=${LONG_RUN_MINUTES:-60}" "-D$seed"
     grep -hE '^(the long run is in |FAILED|\| )' target/soak/LongRunIT.log target/soak/LongRunIT-shards.log || :
     step long-run-bug src/test/mutants/mutants.py --long-run never-synced
 }
