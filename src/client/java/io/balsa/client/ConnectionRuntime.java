@@ -7,6 +7,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.threads.OwnThreads;
+import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +139,20 @@ public final class ConnectionRuntime {
         return callbacks.isEmpty() || stage.toCompletableFuture().isCompletedExceptionally()
                 ? stage
                 : callbacks.get().completing(stage);
+    }
+
+    /**
+     * Returns a stage for the program that completes after a time, or when the client ends. A request that pauses with
+     * it between two attempts can therefore fail before {@link Connection#close} returns.
+     */
+    public CompletionStage<Void> pause(Duration time) {
+        if (futures.isClosed()) {
+            return CompletableFuture.completedFuture(null); // close may not wait for another callback
+        }
+        CompletableFuture<Void> pause = TimerThread.pause(time);
+        Consumer<String> end = reason -> pause.complete(null);
+        futures.addListener(end);
+        return stageForProgram(pause.whenComplete((over, failure) -> futures.removeListener(end)));
     }
 
     /** Returns whether the calling thread runs a callback of a stage of this connection. */

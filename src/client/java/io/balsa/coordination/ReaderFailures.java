@@ -7,7 +7,6 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.threads.Log;
-import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,7 +85,7 @@ final class ReaderFailures {
 
     private CompletionStage<Boolean> pause(String what, Throwable failure) {
         warn("waits for " + what, failure.getMessage());
-        return connection.runtime().stageForProgram(TimerThread.pause(PAUSE)).thenApply(over -> true);
+        return connection.runtime().pause(PAUSE).thenApply(over -> true);
     }
 
     void warn(String what, String why) {

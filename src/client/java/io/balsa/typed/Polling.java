@@ -4,7 +4,6 @@ import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -39,17 +38,18 @@ final class Polling {
         return System.nanoTime() + Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(wait), Long.MAX_VALUE / 2));
     }
 
-    /** Runs the next query on the thread for callbacks, when the pause since the last one is over. */
+    /** Runs the next query on the thread for callbacks, after a pause. The end of the client cuts it short. */
     static void again(BalsaClient client, long askedAt, Runnable ask) {
         Duration rest = PAUSE.minusNanos(System.nanoTime() - askedAt);
-        client.connection().runtime().stageForProgram(TimerThread.pause(rest)).thenRun(ask);
+        client.connection().runtime().pause(rest).thenRun(ask);
     }
 
     /** Returns whether a request that may be repeated has failed for an outage. The failure may be null. */
     static boolean mayPass(BalsaClient client, Throwable failure) {
         Throwable cause = Waits.causeOf(failure);
         return (cause instanceof UnavailableException || cause instanceof OutcomeUnknownException)
-                && !client.connection().isClosed();
+                && !client.connection().isClosed()
+                && !client.connection().runtime().isClosedInOrder();
     }
 
     /** Returns a stage that has this value if the request fails for an outage. */

@@ -6,20 +6,16 @@ import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.config.ClientSettings;
-import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.Target;
-import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.schedule.FakeLeader;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The way of one program to a {@link FakeLeader}. It has one thread, as a real client does. */
-public final class FakeTransport implements Transport {
+public final class FakeTransport extends UnusedTransport {
     private static final ClientSettings SETTINGS =
             new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false);
 
@@ -90,40 +86,5 @@ public final class FakeTransport implements Transport {
 
     private void pass(Runnable message) {
         FakeLeader.after(thread, cutOffUntil - System.nanoTime(), message);
-    }
-
-    @Override
-    public void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void openSession(Consumer<? super Outcome<Long>> answer) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void releaseSession(Consumer<? super Outcome<Long>> answer) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void subscribe(Subscriber subscriber) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void listServers(Consumer<? super Outcome<List<String>>> answer) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Transport forShard(Target shard, RequestQueue queue) {
-        throw new UnsupportedOperationException();
     }
 }

@@ -1,0 +1,130 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.Applied;
+import io.balsa.Consistency;
+import io.balsa.client.delivery.Outcome;
+import io.balsa.config.ClientSettings;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.threads.TimerThread;
+import io.balsa.typed.EncodedClient;
+import io.balsa.typed.protocol.StashReply;
+import io.balsa.typed.protocol.Ticket;
+import io.balsa.typed.protocol.WaitingQuery;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A typed client pauses between its waiting queries. Its stages have still ended when {@code close} returns. */
+final class CloseWhileWaitingTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Applied STASHED = new Applied(7, new StashReply(new Ticket(7, 1), LONG.toMillis()).encode());
+
+    private final Queue<Consumer<? super Outcome<Applied>>> queries = new ConcurrentLinkedQueue<>();
+    private final Connection connection = ConnectionRuntime.owning(
+            new Silent(),
+            new RequestQueue(new ClientSettings(LONG, 8, 1 << 20, 1 << 20, 100, false), System::nanoTime));
+    private final EncodedClient client = new EncodedClient(connection);
+    private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
+
+    /** Like the real transports, it fails its open queries before the connection counts as closed. */
+    private final class Silent extends UnusedTransport {
+        @Override
+        public void await(
+                byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
+            queries.add(answer);
+        }
+
+        @Override
+        public void stop() {
+            while (!queries.isEmpty()) {
+                queries.remove().accept(new Outcome.Unavailable<>("the client is closed"));
+            }
+        }
+    }
+
+    /** No pause can end by itself during a test, however slow the host is. */
+    @BeforeEach
+    void holdTheTimer() {
+        CompletableFuture<Void> held = new CompletableFuture<>();
+        Future<?> unused = TimerThread.after(Duration.ZERO, () -> {
+            held.complete(null);
+            Waiting.join(testEnded);
+        });
+        Waiting.join(held);
+    }
+
+    @AfterEach
+    void releaseTheTimer() {
+        testEnded.complete(null);
+    }
+
+    @Test
+    void aWaiterWhoseQueryIsOpen() {
+        var waiter = client.replyTo(CompletableFuture.completedFuture(STASHED), false);
+
+        closeFails(waiter, OutcomeUnknownException.class);
+    }
+
+    @Test
+    void aWaiterBetweenTwoQueries() {
+        var waiter = client.replyTo(CompletableFuture.completedFuture(STASHED), false);
+        queries.remove().accept(new Outcome.Done<>(STASHED));
+
+        closeFails(waiter, OutcomeUnknownException.class);
+    }
+
+    @Test
+    void aConditionBetweenTwoQueries() {
+        var condition = client.await(new byte[] {1}, LONG, Applied::reply);
+        queries.remove().accept(new Outcome.Done<>(new Applied(7, WaitingQuery.notReady())));
+        awaitCallbacks();
+
+        closeFails(condition, UnavailableException.class);
+    }
+
+    @Test
+    void aWaiterDoesNotTakeTheBeginningOfCloseForAnOutage() {
+        var waiter = client.replyTo(CompletableFuture.completedFuture(STASHED), false);
+
+        connection.runtime().requestQueue().beginOrderlyClose();
+        queries.remove().accept(new Outcome.Unavailable<>("the client is closed"));
+        awaitCallbacks();
+
+        assertThat(waiter).isCompletedExceptionally();
+        connection.close();
+    }
+
+    @Test
+    void aPauseThatBeginsAfterTheEndNeedsNoFurtherCallback() {
+        connection.close();
+
+        var inCallback = connection.runtime().pause(LONG).thenApply(over -> connection
+                .runtime()
+                .isInCallback());
+
+        assertThat(inCallback).isCompletedWithValue(false);
+    }
+
+    private void awaitCallbacks() {
+        Waiting.join(connection.runtime().stageForProgram(CompletableFuture.completedFuture("callbacks have run")));
+    }
+
+    private void closeFails(CompletionStage<?> stage, Class<? extends Exception> expected) {
+        assertThat(stage).isNotDone();
+
+        connection.close();
+
+        assertThat(stage).isDone();
+        assertThatThrownBy(stage.toCompletableFuture()::join).hasCauseInstanceOf(expected);
+    }
+}
