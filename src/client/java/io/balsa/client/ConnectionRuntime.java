@@ -147,7 +147,8 @@ public final class ConnectionRuntime {
      */
     public CompletionStage<Void> pause(Duration time) {
         if (futures.isClosed()) {
-            return CompletableFuture.completedFuture(null); // close may not wait for another callback
+            // A callback that is queued now could run after close has returned.
+            return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> pause = TimerThread.pause(time);
         Consumer<String> end = reason -> pause.complete(null);
