@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa-bom</artifactId>
-    <version>1.2.0</version>
+    <version>1.3.0</version>
     <relativePath>src/bom/pom.xml</relativePath>
   </parent>
   <artifactId>balsa-parent</artifactId>

@@ -1,6 +1,6 @@
 # The image of a node. In the folder of the unpacked distribution:
-#   docker build -t balsa:1.2.0 -f conf/deploy/Dockerfile .
-#   docker run --rm -p 127.0.0.1:8051:8051 -v balsa:/data balsa:1.2.0
+#   docker build -t balsa:1.3.0 -f conf/deploy/Dockerfile .
+#   docker run --rm -p 127.0.0.1:8051:8051 -v balsa:/data balsa:1.3.0
 # This runs a single node with container.conf. To use a configuration of your own, mount the file and name it at the end
 # of the second command. compose.yml has three nodes.
 # State on disk needs libstdc++, which this image has. On Alpine, add the package libstdc++.

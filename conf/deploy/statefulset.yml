@@ -183,7 +183,7 @@ spec:
                   matchLabels: {app: balsa}
       containers:
         - name: balsa
-          image: "balsa:1.2.0"
+          image: "balsa:1.3.0"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
