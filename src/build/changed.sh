@@ -65,13 +65,13 @@ callers() {
 
 # Gives the tests a copy of the distribution with the changed classes, resources, scripts and settings.
 update_distribution() {
-    shipped='bin conf src/client src/core src/rocksdb src/server'
+    shipped='bin conf src/client src/core src/pekko src/rocksdb src/server'
     [ -n "$(find $shipped -type f -newer "$distribution.tar.gz")" ] || return 0
     copy=$changed/balsa-$balsa_version
     mkdir -p "$copy/lib"
     cp -R bin conf "$copy"
     cp "$distribution"/lib/*.jar "$copy/lib"
-    for module in core rocksdb server; do
+    for module in core pekko rocksdb server; do
         artifact=balsa-$module
         "${java%java}jar" -J-XX:TieredStopAtLevel=1 -u0f "$copy/lib/${artifact%-server}-$balsa_version.jar" \
             -C "$changed/classes" . -C src/$module/resources .

@@ -45,7 +45,7 @@
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>
-    <!-- README.md and manual/, written by src/server/pom.xml with the links that hold here. -->
+    <!-- README.md, manual/, examples/ and repository/, which src/server/pom.xml has written. -->
     <fileSet>
       <directory>${project.build.directory}/docs</directory>
       <outputDirectory/>

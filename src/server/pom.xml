@@ -45,6 +45,24 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- For the distribution too, whose jars then suffice for an actor client. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-pekko</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <!-- These two are only built first, for the Maven repository in the distribution. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http-core_${scala.binary.version}</artifactId>
@@ -184,6 +202,31 @@
                           <replaceregex pattern="\[([^]]+)\]\(\.\./\.\./[^)]*\)" replace="\1" flags="g"/>
                         </tokenfilter>
                       </filterchain>
+                    </copy>
+                  </target>
+                </configuration>
+              </execution>
+              <!-- Balsa's libraries as a Maven repository, so that a user of the distribution needs no sources. -->
+              <execution>
+                <id>repository</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <property name="root" value="${maven.multiModuleProjectDirectory}"/>
+                    <property name="version" value="${project.version}"/>
+                    <property name="group" value="${project.build.directory}/docs/repository/io/balsa"/>
+                    <delete dir="${group}"/>
+                    <copy file="${root}/pom.xml" tofile="${group}/balsa-parent/${version}/balsa-parent-${version}.pom"/>
+                    <copy todir="${group}">
+                      <fileset dir="${root}/src" includes="bom/pom.xml client/pom.xml core/pom.xml pekko/pom.xml rocksdb/pom.xml testkit/pom.xml"/>
+                      <regexpmapper from="^(\w+)/" to="balsa-\1/${version}/balsa-\1-${version}.pom" handledirsep="true"/>
+                    </copy>
+                    <copy todir="${group}">
+                      <fileset dir="${build.folder}" includes="client/*.jar core/*.jar pekko/*.jar rocksdb/*.jar testkit/*.jar"/>
+                      <regexpmapper from="^(\w+)/(balsa-\1-\Q${version}\E\.jar)$" to="balsa-\1/${version}/\2" handledirsep="true"/>
                     </copy>
                   </target>
                 </configuration>
