@@ -42,8 +42,11 @@ public final class FormatLevel {
      */
     public static final int SIXTH = 6;
 
+    /** The level of 1.3.0. */
+    public static final int SEVENTH = 7;
+
     /** The newest level that this version can read. */
-    public static final int NEWEST = SIXTH;
+    public static final int NEWEST = SEVENTH;
 
     private FormatLevel() {}
 }
