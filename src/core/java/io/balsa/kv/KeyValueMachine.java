@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -105,6 +106,13 @@ public final class KeyValueMachine
         } catch (MalformedException e) {
             return KvReply.bytes(Status.MALFORMED);
         }
+    }
+
+    @InternalApi
+    @Override
+    public boolean isRefusal(byte[] reply) {
+        return Arrays.equals(reply, KvReply.bytes(Status.MALFORMED))
+                || Arrays.equals(reply, KvReply.bytes(Status.TOO_LARGE));
     }
 
     @Override

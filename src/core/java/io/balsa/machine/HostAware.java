@@ -46,6 +46,11 @@ public interface HostAware {
      */
     default void queryTime(long logTime) {}
 
+    /** Returns whether a reply says that its command is invalid. Subscribers do not get such a command. */
+    default boolean isRefusal(byte[] reply) {
+        return false;
+    }
+
     /** Sets the limit for the heap that the machine uses besides its replicated state, in bytes. */
     default void limitCache(long bytes) {}
 

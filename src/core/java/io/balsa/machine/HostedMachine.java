@@ -75,6 +75,13 @@ public record HostedMachine(
         return timed.isPresent() ? apply(new Origin(index, time, session), command) : code.apply(index, command);
     }
 
+    /** Returns whether a reply says that the machine has not accepted its command at all. */
+    public boolean isRefusal(byte[] reply) {
+        return withSchemas.isPresent()
+                ? withSchemas.get().versionThatRefused(reply).isPresent()
+                : aware.isRefusal(reply);
+    }
+
     public boolean isHolder(long session) {
         return timed.isPresent() && timed.get().isHolder(session);
     }

@@ -83,6 +83,19 @@ public final class HostedMachines {
         return main;
     }
 
+    /** Returns the machine of a name; the main one has the empty name. */
+    public Optional<HostedMachine> named(String name) {
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    /** Returns all names of the machine that has this name; none if there is no such machine. */
+    public List<String> aliasesOf(String name) {
+        return named(name).stream()
+                .flatMap(machine ->
+                        names().stream().filter(other -> byName.get(other).code() == machine.code()))
+                .toList();
+    }
+
     /** Returns each machine once. */
     public List<HostedMachine> all() {
         return distinct;

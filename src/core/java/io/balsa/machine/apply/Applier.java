@@ -139,14 +139,14 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         this.sessions = new Sessions(parts.machine());
         this.replies = new PendingReplies(inFlight);
         this.store = new StoreHost(context, this);
-        this.queries = new QueriesAwaitingApply(context, sessions, store, inFlight);
-        this.suspend = () -> queries.setSuspended(true);
         this.logPageReader = new LogPageReader(context);
         this.subscriptions = new Subscriptions(context, logPageReader);
         this.digester = new Digester(context, sessions, this::takeSnapshotIfDue);
         this.poison = new PoisonCommands(context, sessions, versions, store, this::advance);
         this.snapshots = new MachineSnapshots(context, sessions, poison, digester, store);
         this.state = new ReplicatedState(context, sessions, replies, poison, versions, store);
+        this.queries = new QueriesAwaitingApply(context, sessions, state.ignored(), store, inFlight);
+        this.suspend = () -> queries.setSuspended(true);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.balsa.machine.HostedMachine;
 import io.balsa.machine.Interrupts;
 import io.balsa.machine.context.ApplierContext;
 import io.balsa.machine.disk.StoreHost;
+import io.balsa.machine.query.IgnoredCommands;
 import io.balsa.machine.replica.PoisonCommands;
 import io.balsa.machine.session.CommandResult;
 import io.balsa.machine.session.Sessions;
@@ -27,6 +28,7 @@ final class ReplicatedState {
     private final Generations generations;
     private final ReplayCheck replay;
     private final EffectHost effects;
+    private final IgnoredCommands ignored;
     private int formatLevel;
 
     ReplicatedState(
@@ -45,11 +47,16 @@ final class ReplicatedState {
         this.generations = new Generations(machine, sessions, context.parts().applied());
         this.replay = new ReplayCheck(context.parts(), context.log());
         this.effects = new EffectHost(context, sessions, store);
+        this.ignored = new IgnoredCommands(machine.members());
         useFormats(FormatLevel.FIRST, 0);
     }
 
     EffectHost effects() {
         return effects;
+    }
+
+    IgnoredCommands ignored() {
+        return ignored;
     }
 
     ReplayCheck replay() {
@@ -58,6 +65,7 @@ final class ReplicatedState {
 
     /** Replaces the state by that of a snapshot, unless the disk is damaged or full; see {@link StoreHost#restore}. */
     void restore(Snapshot snapshot, MachineSnapshots snapshots) {
+        ignored.restored(snapshot.last().index());
         store.restore(snapshot, () -> {
             useFormats(snapshot.members().formatLevel(), snapshot.last().index());
             generations.use(snapshot.members().decisions(), snapshot.last().index());
@@ -86,6 +94,7 @@ final class ReplicatedState {
         if (payload instanceof Payload.Command command) {
             CommandResult result = poison.apply(entry.index(), command);
             replay.check(entry.index(), command.command(), result);
+            ignored.note(entry.index(), command.command(), result);
             replies.command(entry.id(), result, sessions.keepsReplyTo(command));
         } else if (payload instanceof Payload.OpenSession open) {
             long session = open.idAt(entry.index());

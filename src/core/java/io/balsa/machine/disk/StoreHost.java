@@ -14,6 +14,7 @@ import io.balsa.model.EngineReserve;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Snapshot;
+import io.balsa.protocol.AppliedCommands;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.SessionList;
 import io.balsa.storage.CorruptionException;
@@ -333,7 +334,7 @@ public final class StoreHost {
 
     /** See {@link Stored#queryInBackground}. */
     public Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] query) {
-        if (!inUse || SessionList.Query.isIn(query)) {
+        if (!inUse || SessionList.Query.isIn(query) || AppliedCommands.Query.isIn(query)) {
             return Optional.empty();
         }
         Optional<Stored> machine = machines.abilityFor(query, HostedMachine::stored);

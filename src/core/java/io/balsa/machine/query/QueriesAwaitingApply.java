@@ -13,6 +13,7 @@ import io.balsa.machine.context.Task;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.machine.disk.StoreHost;
 import io.balsa.machine.session.Sessions;
+import io.balsa.protocol.AppliedCommands;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.WaitingList;
@@ -53,6 +54,7 @@ public final class QueriesAwaitingApply {
     private final ApplierContext context;
     private final Task tick = new Task(this::tick);
     private final Sessions sessions;
+    private final IgnoredCommands ignored;
     private final UnansweredQueries open;
     private final StoreHost store;
     private final BackgroundQueries inBackground;
@@ -82,7 +84,12 @@ public final class QueriesAwaitingApply {
     private boolean suspended;
     private boolean ticking;
 
-    public QueriesAwaitingApply(ApplierContext context, Sessions sessions, StoreHost store, AnswersInFlight inFlight) {
+    public QueriesAwaitingApply(
+            ApplierContext context,
+            Sessions sessions,
+            IgnoredCommands ignored,
+            StoreHost store,
+            AnswersInFlight inFlight) {
         ApplierParts parts = context.parts();
         this.context = context;
         this.limit = inFlight.frame();
@@ -90,6 +97,7 @@ public final class QueriesAwaitingApply {
         this.nanos = parts.nanos();
         this.machine = parts.machine();
         this.sessions = sessions;
+        this.ignored = ignored;
         this.open = parts.queries();
         this.store = store;
         this.log = context.log();
@@ -305,8 +313,17 @@ public final class QueriesAwaitingApply {
         }
         QueryAnswers answers = new QueryAnswers(query, applied, limit);
         tellCircumstances(query);
-        answers.fill(wanted, sessions::query);
+        answers.fill(wanted, this::answerOne);
         return isAnswerable(query, true) ? Optional.of(answers) : Optional.empty();
+    }
+
+    private byte[] answerOne(byte[] query) {
+        if (!AppliedCommands.Query.isIn(query)) {
+            return sessions.query(query);
+        }
+        long generation = context.parts().applied().generation();
+        return ignored.answer(AppliedCommands.Query.decode(query), generation, applied)
+                .encode();
     }
 
     /** Returns whether the state may answer a query. If not, tells the client to ask another server. */

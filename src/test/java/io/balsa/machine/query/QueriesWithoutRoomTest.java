@@ -110,6 +110,7 @@ final class QueriesWithoutRoomTest {
             return Behaviors.empty();
         })));
         Sessions sessions = new Sessions(HostedMachine.of(machine));
-        return new QueriesAwaitingApply(applier.get(), sessions, new StoreHost(applier.get(), null), inFlight);
+        IgnoredCommands ignored = new IgnoredCommands(HostedMachine.of(machine).members());
+        return new QueriesAwaitingApply(applier.get(), sessions, ignored, new StoreHost(applier.get(), null), inFlight);
     }
 }
