@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 
 /**
@@ -22,7 +23,8 @@ public final class LogGapException extends RuntimeException {
                         + " A larger raft.snapshot.retain-size and retain-entries keep more entries");
     }
 
-    private LogGapException(long firstMissing, long firstAvailable, String message) {
+    @InternalApi
+    public LogGapException(long firstMissing, long firstAvailable, String message) {
         super(message);
         this.firstMissing = firstMissing;
         this.firstAvailable = firstAvailable;

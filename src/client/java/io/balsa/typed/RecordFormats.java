@@ -85,6 +85,20 @@ final class RecordFormats {
         return known.format().decode(bytes);
     }
 
+    /**
+     * Returns nothing for the bytes of another record.
+     *
+     * @throws IllegalArgumentException when they have the name of one of these records, but cannot be read
+     */
+    Optional<Object> decodeIfKnown(byte[] bytes) {
+        try {
+            return byName.containsKey(RequestFormat.nameIn(bytes)) ? Optional.of(decode(bytes)) : Optional.empty();
+        } catch (IOException unreadable) {
+            throw new IllegalArgumentException(
+                    String.valueOf(unreadable.getMessage()).lines().findFirst().orElse(""), unreadable);
+        }
+    }
+
     Stream<Verdict> verdicts() {
         return byName.values().stream().flatMap(known -> known.format().verdicts());
     }

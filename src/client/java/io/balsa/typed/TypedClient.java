@@ -360,6 +360,29 @@ public final class TypedClient {
                 .thenApply(existed -> existed.contains(true));
     }
 
+    /** Returns the connection of each shard, or of the only group. */
+    @InternalApi
+    public CompletionStage<PerShard<Connection>> groupConnections() {
+        return groups.send(all -> CompletableFuture.completedFuture(
+                all.map(group -> group.client().connection())));
+    }
+
+    /**
+     * Returns what reads the commands of a type from their bytes in the log; see {@link RecordFormats#decodeIfKnown}.
+     *
+     * @throws IllegalArgumentException when the type is neither a command nor a sealed interface that permits one
+     */
+    @InternalApi
+    public <C> Function<byte[], Optional<C>> commandDecoder(Class<C> type) {
+        if (RecordFormats.recordsOf(type)
+                .noneMatch(record -> record.isRecord() && Command.class.isAssignableFrom(record))) {
+            throw new IllegalArgumentException(type.getName() + " is not a type of commands: give a record that"
+                    + " implements Command, or a sealed interface that permits such records");
+        }
+        RecordFormats formats = RecordFormats.NONE.with(type, codecs, Codecs.Use.REQUEST);
+        return bytes -> formats.decodeIfKnown(bytes).map(type::cast);
+    }
+
     /** Returns the connection that this client uses. */
     @InternalApi
     public Connection connection() {

@@ -41,6 +41,34 @@ public final class BalsaStreams {
     private BalsaStreams() {}
 
     /**
+     * Returns the commands that {@link SubscribeToCommands} describes, from the oldest that the cluster still has. They
+     * need no confirmation. The source completes when the node, the connection or the actor system shuts down
+     * gracefully, and fails where a subscriber would get a failure.
+     *
+     * @throws IllegalArgumentException when no command can have this type
+     */
+    public static <C> Source<CommittedCommand<C>, NotUsed> commands(ConnectionSource cluster, Class<C> type) {
+        return commands(TypedClient.of(client(cluster)), type);
+    }
+
+    /** Like {@link #commands(ConnectionSource, Class)}, but {@linkplain SubscribeToCommands#after(String) resumes}. */
+    public static <C> Source<CommittedCommand<C>, NotUsed> commands(
+            ConnectionSource cluster, Class<C> type, String bookmark) {
+        return commands(TypedClient.of(client(cluster)), type, bookmark);
+    }
+
+    /** Like {@link #commands(ConnectionSource, Class)}, but for a set of shards, or with other codecs. */
+    public static <C> Source<CommittedCommand<C>, NotUsed> commands(TypedClient machine, Class<C> type) {
+        return CommandSource.of(machine, type, CommandSource.OLDEST);
+    }
+
+    /** Like {@link #commands(ConnectionSource, Class, String)}, but for a set of shards, or with other codecs. */
+    public static <C> Source<CommittedCommand<C>, NotUsed> commands(
+            TypedClient machine, Class<C> type, String bookmark) {
+        return CommandSource.of(machine, type, CommandSource.parse(bookmark));
+    }
+
+    /**
      * Returns the events of {@link TypedClient#events(String, Class)}. Confirm each when it is handled, and in order,
      * because a confirmation includes all earlier events. Therefore, let a failure end the stream, and do not resume
      * it. Of several streams of one reader, only one is active, as with an {@link io.balsa.coordination.EventReader}.
@@ -121,11 +149,20 @@ public final class BalsaStreams {
             Supplier<S> open,
             Function<S, CompletionStage<Optional<T>>> read,
             Consumer<S> close) {
-        Source<T, NotUsed> elements = Source.unfoldResourceAsync(
+        return stopping(resource(open, read, close), connection);
+    }
+
+    static <S, T> Source<T, NotUsed> resource(
+            Supplier<S> open, Function<S, CompletionStage<Optional<T>>> read, Consumer<S> close) {
+        return Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(open.get()), read::apply, subscription -> {
                     close.accept(subscription);
                     return CompletableFuture.completedFuture(Done.done());
                 });
+    }
+
+    /** Returns a source that ends at its first failure, and completes when the actor system shuts down. */
+    static <T> Source<T, NotUsed> stopping(Source<T, NotUsed> elements, Connection connection) {
         // Whatever the stream around it does: a restart would repeat elements, and resuming would hide a gap.
         return Shutdown.completes(
                 elements.addAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider())),

@@ -10,6 +10,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
+import io.balsa.typed.TypedClient;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ import org.apache.pekko.pattern.StatusReply;
 
 /**
  * Puts and gets strings in the key-value store that {@code bin/client.sh} and HTTP use, for the actors of one process.
+ * {@link SubscribeToCommands} sends its commands to a subscriber.
  * {@link Balsa#keyValues()} returns a shared instance. A new cluster refuses its requests until each node has run.
  *
  * <p>An error reply contains an exception of {@link BalsaClient}, or an {@link IllegalArgumentException} for a key that
@@ -30,7 +32,7 @@ public final class KeyValueActor {
     private KeyValueActor() {}
 
     /** A message for this actor. */
-    public sealed interface Request {}
+    public sealed interface Request permits Put, Get, SubscribeToCommands {}
 
     /** Stores a value, exactly once. */
     public record Put(String key, String value, ActorRef<StatusReply<Done>> replyTo) implements Request {
@@ -57,6 +59,8 @@ public final class KeyValueActor {
                 Replies.pipe(() -> put(store, put), put.replyTo());
             } else if (request instanceof Get get) {
                 Replies.pipe(() -> get(store, get), get.replyTo());
+            } else if (request instanceof SubscribeToCommands<?> subscribe) {
+                CommandSubscriptionActor.spawn(context, TypedClient.of(store), subscribe);
             }
             return Behaviors.same();
         });

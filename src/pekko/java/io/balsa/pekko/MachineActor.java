@@ -40,7 +40,8 @@ public final class MachineActor {
     }
 
     /** A message for this actor. */
-    public sealed interface Request {}
+    public sealed interface Request
+            permits Execute, ExecuteVoid, Read, ReadAll, Await, SubscribeToEvents, SubscribeToCommands {}
 
     /**
      * Calls {@link TypedClient#submit}. A stashed command is removed from the stash when {@code replyTo} stops. With

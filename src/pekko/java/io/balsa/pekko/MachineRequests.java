@@ -73,6 +73,8 @@ final class MachineRequests extends AbstractBehavior<Object> {
             readAll(read);
         } else if (request instanceof Await<?> await) {
             await(await);
+        } else if (request instanceof SubscribeToCommands<?> subscribe) {
+            CommandSubscriptionActor.spawn(getContext(), client, subscribe);
         } else {
             subscribe((SubscribeToEvents<?>) request);
         }

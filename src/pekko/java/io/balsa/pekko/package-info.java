@@ -6,6 +6,8 @@
  * actors        MachineActor has the protocol of typed machines; MachineRequests and EventSubscriptionActor serve it.
  *               KeyValueActor puts and gets. BalsaMessages is for bytes; RequestActors and SubscriptionActor serve it
  * streams       BalsaStreams
+ * commands      SubscribeToCommands; CommandSubscriptionActor runs the stream of CommandSource, which merges the
+ *               GroupCommands of all shards and decodes them with a CommandFormat
  * events        actors and streams read through a coordination.ReaderInstance, and get an EventDelivery
  * the end       Shutdown keeps an orderly one from being an error
  * the Lease     BalsaLease is one lease, with its LeaseOperations and its LeaseGrant; Leases has what all leases of an

@@ -1,0 +1,192 @@
+package io.balsa.it.pekko;
+
+import static io.balsa.it.fixture.Waiting.LIMIT;
+import static io.balsa.it.fixture.Waiting.join;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.balsa.client.Connection;
+import io.balsa.client.LogGapException;
+import io.balsa.it.fixture.ClientKind;
+import io.balsa.it.fixture.EachClientKind;
+import io.balsa.it.fixture.LogLines;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.kv.KvCommand;
+import io.balsa.pekko.Balsa;
+import io.balsa.pekko.BalsaStreams;
+import io.balsa.pekko.CommandDelivery;
+import io.balsa.pekko.CommittedCommand;
+import io.balsa.pekko.KeyValueActor;
+import io.balsa.pekko.KeyValueCommand;
+import io.balsa.pekko.KeyValueCommand.Increment;
+import io.balsa.pekko.SubscribeToCommands;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Subscribers of committed commands when leaders crash, snapshots replace the log, and the cluster is away. */
+@Tag("light")
+final class CommandsUnderFaultsIT {
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final TestProbe<CommandDelivery<KeyValueCommand>> subscriber = kit.createTestProbe();
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
+
+    @EachClientKind
+    void eachCommandArrivesOnceAtItsIndexWhileLeadersCrash(ClientKind kind) {
+        try (TestCluster cluster = ClientKind.servedBy(TestCluster.of(KeyValueMachine::new))
+                        .start();
+                Connection reader = kind.open(cluster, cluster.nodes().toArray(TestNode[]::new))) {
+            List<String> seen = new CopyOnWriteArrayList<>();
+            CompletionStage<Done> stream = BalsaStreams.commands(reader, Increment.class)
+                    .takeWhile(next -> next.command().by() >= 0)
+                    .runForeach(
+                            next -> seen.add(next.index() + " " + next.command().by()), kit.system());
+            List<CompletionStage<Written>> writes = new ArrayList<>();
+            for (int round = 0; round < 2; round++) {
+                TestNode leader = cluster.leader();
+                for (int more = 0; more < 300; more++) {
+                    writes.add(increment(cluster.client(), writes.size()));
+                }
+                leader.crash();
+                writes.forEach(write -> join(write));
+                leader.restart();
+            }
+            join(increment(cluster.client(), -1));
+
+            join(stream);
+            assertThat(seen)
+                    .isEqualTo(writes.stream()
+                            .map(write -> join(write))
+                            .sorted(Comparator.comparingLong(Written::index))
+                            .map(written -> written.index() + " " + written.by())
+                            .toList());
+        }
+    }
+
+    @Test
+    void aSubscriberWaitsForItsClusterAndEndsSilentlyWithItsConnection() throws Exception {
+        try (TestCluster cluster = single().start();
+                LogLines log = new LogLines(Balsa.class)) {
+            join(increment(cluster.client(), 1));
+            TestNode node = cluster.leader();
+            node.crash();
+
+            CompletionStage<Done> stream;
+            try (Connection hasty = Connection.open(
+                    ConfigFactory.parseString("raft.client.timeout = 1 s").withFallback(cluster.config()))) {
+                kit.spawn(KeyValueActor.create(hasty)).tell(fromOldest());
+                stream = BalsaStreams.commands(hasty, Increment.class).run(kit.system());
+                log.await("waits for the cluster");
+                node.restart();
+                expect(1);
+            }
+
+            join(stream);
+            subscriber.expectNoMessage();
+        }
+    }
+
+    @Test
+    void aCommandBeforeTheSnapshotOfARestartedLeaderIsAGapButOtherEntriesAreNot() {
+        try (TestCluster cluster = single().start()) {
+            Connection client = cluster.client();
+            join(increment(client, 1));
+            long second = join(increment(client, 2)).index();
+            tell(cluster, fromOldest());
+            String afterFirst = expect(1).bookmark();
+            String afterSecond = expect(2).bookmark();
+            join(client.openSession());
+            long snapshot = join(client.admin().snapshot("node-1"));
+            cluster.nodes().get(0).crash();
+            cluster.nodes().get(0).restart();
+            join(increment(client, 3));
+            expect(3);
+
+            tell(cluster, fromOldest().after(afterSecond));
+            expect(3);
+            tell(cluster, fromOldest());
+            expect(3);
+            tell(cluster, fromOldest().after(afterFirst));
+            assertThat(gap())
+                    .extracting(LogGapException::firstMissing, LogGapException::firstAvailable)
+                    .containsExactly(second, snapshot + 1);
+        }
+    }
+
+    @Test
+    void aCompactedLogIsAGapThatSaysWhatToDo() {
+        try (TestCluster cluster = single().setting("raft.snapshot.retain-size", "1 KiB")
+                .setting("raft.snapshot.retain-entries", 1)
+                .setting("raft.storage.segment-size", "64 KiB")
+                .start()) {
+            Connection client = cluster.client();
+            for (int filler = 0; filler < 10; filler++) {
+                join(client.submit(new KvCommand.Append(new byte[30_000]).encode()));
+            }
+            join(client.admin().snapshot("node-1"));
+            join(increment(client, 1));
+            cluster.await(
+                    "the log is compacted",
+                    () -> join(client.admin()
+                                            .nodes()
+                                            .status(cluster.nodes().get(0).address()))
+                                    .firstIndex()
+                            > 5);
+
+            tell(cluster, fromOldest().after(0));
+            CompletionStage<CommittedCommand<Increment>> oldest =
+                    BalsaStreams.commands(client, Increment.class).runWith(Sink.head(), kit.system());
+
+            assertThat(gap()).hasMessageContainingAll("from index 1 to", "a snapshot", "subscribe without a bookmark");
+            assertThat(join(oldest).command().by()).isEqualTo(1);
+        }
+    }
+
+    private record Written(long index, long by) {}
+
+    private static CompletionStage<Written> increment(Connection client, long by) {
+        return client.submit(new KvCommand.Increment("sum".getBytes(UTF_8), by).encode())
+                .thenApply(applied -> new Written(applied.index(), by));
+    }
+
+    private static TestCluster.Builder single() {
+        return TestCluster.of(KeyValueMachine::new).nodes(1);
+    }
+
+    private SubscribeToCommands<KeyValueCommand> fromOldest() {
+        return new SubscribeToCommands<>(KeyValueCommand.class, subscriber.getRef());
+    }
+
+    private void tell(TestCluster cluster, SubscribeToCommands<KeyValueCommand> request) {
+        kit.spawn(KeyValueActor.create(cluster.client())).tell(request);
+    }
+
+    private CommittedCommand<KeyValueCommand> expect(long by) {
+        CommandDelivery<KeyValueCommand> delivery = subscriber.receiveMessage(LIMIT);
+        assertThat(delivery.command()).isEqualTo(new Increment("sum", by));
+        delivery.confirm();
+        return delivery.committed();
+    }
+
+    private LogGapException gap() {
+        Throwable failure = subscriber.receiveMessage(LIMIT).failure().orElseThrow();
+        assertThat(failure).isInstanceOf(LogGapException.class);
+        return (LogGapException) failure;
+    }
+}
