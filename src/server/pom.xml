@@ -185,9 +185,9 @@
                         <tokenfilter>
                           <filetokenizer/>
                           <replaceregex pattern="!\[[^]]*\]\(src/[^)]*\)\r?\n\r?\n" replace="" flags="g"/>
-                          <replaceregex pattern=", and Maven\. Clone this.*?first use\." replace=". Start a node in this folder." flags="s"/>
+                          <replaceregex pattern=", Maven, and a clone.*?first use\." replace=". Run all commands in this folder." flags="s"/>
                           <replaceregex pattern="\*\*Test\.\*\*.*\r?\n\r?\n" replace=""/>
-                          <replaceregex pattern="target/balsa-[^/]*/lib" replace="lib" flags="g"/>
+                          <replaceregex pattern="target/balsa-[^/]*/" replace="" flags="g"/>
                           <replaceregex pattern="\]\(src/site/markdown/" replace="](manual/" flags="g"/>
                           <replaceregex pattern="\[([^]]+)\]\(src/[^)]*\)" replace="\1" flags="g"/>
                         </tokenfilter>
@@ -198,8 +198,38 @@
                       <filterchain>
                         <tokenfilter>
                           <filetokenizer/>
+                          <replaceregex pattern="target/balsa-[0-9.]*/(lib|examples)" replace="\1" flags="g"/>
                           <replaceregex pattern="\]\(\.\./\.\./\.\./" replace="](../" flags="g"/>
                           <replaceregex pattern="\[([^]]+)\]\(\.\./\.\./[^)]*\)" replace="\1" flags="g"/>
+                        </tokenfilter>
+                      </filterchain>
+                    </copy>
+                  </target>
+                </configuration>
+              </execution>
+              <!-- The program of the README and its test, as a Maven project. Without a package, java runs the file as it is. -->
+              <execution>
+                <id>examples</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <property name="tests" value="${maven.multiModuleProjectDirectory}/src/test"/>
+                    <copy todir="${project.build.directory}/docs/examples" overwrite="true" encoding="UTF-8">
+                      <fileset dir="${tests}/resources/example" includes="pom.xml logback.xml"/>
+                      <fileset dir="${tests}/java/io/balsa/example" includes="Orders.java OrdersTest.java"/>
+                      <firstmatchmapper>
+                        <globmapper from="*Test.java" to="src/test/java/*Test.java"/>
+                        <globmapper from="*.java" to="src/main/java/*.java"/>
+                        <globmapper from="logback.xml" to="src/main/resources/logback.xml"/>
+                        <identitymapper/>
+                      </firstmatchmapper>
+                      <filterchain>
+                        <tokenfilter>
+                          <filetokenizer/>
+                          <replaceregex pattern="^package .*\s+" replace=""/>
                         </tokenfilter>
                       </filterchain>
                     </copy>
