@@ -4,8 +4,8 @@
 #   publish  runs bin/release.sh with a key that is made for the trial, and checks what it has published
 #   again    releases a clone of the commit with another time zone, locale and umask: the bytes must be equal
 #   bundle   writes the bundle for Maven Central from a clone without placeholders, and checks its files
-#   archive  unpacks the distribution, and runs a node, the client and the program of the README
-#   clone    does the same in a clone from a Git URL, and installs that for a client, the tutorial and actors.md
+#   archive  unpacks the distribution, and runs a node, the client, the program of the README and its test
+#   clone    does the same in a clone from a Git URL, and installs that for a client and the tutorial
 #   maven    builds a fresh project of each kind against the release, in Java, Kotlin and Scala, and runs it
 #   gradle   does the same with Gradle, in Java and Kotlin
 #

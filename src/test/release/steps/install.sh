@@ -5,6 +5,7 @@ step_archive() {
     start_node "$distribution"
     [ "$("$distribution/bin/node.sh" --version)" = "balsa $version" ] || fail "the node is not of $version"
     follow_readme "$distribution"
+    follow_actors "$distribution"
 }
 
 step_clone() {
@@ -21,7 +22,6 @@ step_clone() {
     mvn -B -q -f "$work/installed/pom.xml" compile dependency:copy-dependencies
     run_client installed
     follow_tutorial "$clone/src/site/markdown/tutorial.md"
-    follow_actors "$clone/src/site/markdown"
 }
 
 # follow_tutorial PAGE: builds and tests the project of the tutorial with the files and commands of that page.
@@ -42,29 +42,11 @@ follow_tutorial() (
     ls target/dependency/balsa-core-*.jar >/dev/null
 )
 
-# follow_actors MANUAL: runs the test of actors.md in the POM that the page describes. The page shows no imports for it.
+# follow_actors DISTRIBUTION: runs the test with probes as actors.md says, with the libraries of that folder alone.
 follow_actors() (
-    rm -rf "$work/actors"
-    mkdir -p "$work"/actors/src/{main,test}/java/com/shop
-    cd "$work/actors"
-    local page=$1/actors.md tutorial=$1/tutorial.md
-    {
-        block "$tutorial" xml 1 | sed '/<dependencies>/,$d'
-        block "$page" xml 1
-        block "$tutorial" xml 1 | sed -n '/<dependencies>/,$p' | sed '/<\/dependencies>/,$d'
-        block "$tutorial" xml 2
-        block "$page" xml 2
-        block "$tutorial" xml 1 | sed -n '/<\/dependencies>/,$p'
-    } >pom.xml
-    block "$tutorial" java 5 >src/main/java/com/shop/WorkQueue.java
-    block "$page" java 1 >src/main/java/com/shop/Drinks.java
-    block "$page" java 3 >src/main/java/com/shop/DeadJobReporter.java
-    {
-        grep -E '^(package|import) ' "$home/src/test/java/io/balsa/example/ActorsExampleTest.java" |
-            sed 's/io\.balsa\.example/com.shop/'
-        echo "class ActorsTest { $(block "$page" java 2; block "$page" java 4) }"
-    } >src/test/java/com/shop/ActorsTest.java
-    mvn -B test >output 2>&1 && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' output ||
+    cd "$1"
+    cp -R repository/. "$work/local"
+    mvn -B -f examples test >output 2>&1 && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' output ||
         fail "the test of actors.md does not pass: $(tail -n 30 output)"
 )
 
@@ -74,7 +56,14 @@ follow_readme() (
     local client=(timeout 300 bin/client.sh --endpoints "http://127.0.0.1:$http" --timeout 60s -o text)
     "${client[@]}" put greeting hello >/dev/null
     [ "$("${client[@]}" get greeting)" = hello ] || fail "the client of $1 does not read what it has written"
-    block README.md java 1 >Hello.java
-    [ "$(JAVA_TOOL_OPTIONS=-Draft.client.timeout=1m timeout 300 sh -c "$(block README.md sh 2)")" = 'visit 1' ] ||
-        fail "the program of the README does not run in $1"
+    # The README's command needs three nodes at fixed ports; PrintedCommandsIT runs it. These options name the one here.
+    local options="-Draft.client.timeout=1m -Draft.client.endpoints.0=http://127.0.0.1:$http -Draft.cluster-id=$(
+        "${client[@]}" status | awk 'NR == 1 { print $2 }')" program
+    JAVA_TOOL_OPTIONS=$options timeout 300 sh -c "exec $(block README.md sh 3)" >orders 2>&1 &
+    program=$!
+    until grep -q 'key=order-1,' orders; do
+        kill -0 "$program" || fail "the program of the README does not run in $1: $(cat orders)"
+        sleep 1
+    done
+    kill "$program"
 )

@@ -143,6 +143,7 @@
  *   what a state machine can do                 machine.HostedMachine
  *   a subscriber gets entries                   client.LogSubscription; client.ClientSubscriptions chooses a server,
  *                                               where machine.apply.Subscriptions sends them
+ *   a subscriber gets commands, each once       pekko.GroupCommands asks, machine.query.IgnoredCommands answers
  *   a watch learns of a change                  coordination.Watch sends a query that waits in
  *                                               machine.query.QueriesAwaitingChange; kv.ChangeLog has the changes
  *   a key expires                               kv.Expiries; role.replica.LeaderUpkeep#keepTime, when no client writes

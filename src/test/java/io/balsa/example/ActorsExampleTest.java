@@ -38,7 +38,6 @@ final class ActorsExampleTest {
     }
     // end worker
 
-    // begin test
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @RegisterExtension
@@ -67,5 +66,4 @@ final class ActorsExampleTest {
         assertThat(printer.receiveSeveralMessages(3, LIMIT)).allMatch(job -> job.id() == id);
         pager.expectMessage(LIMIT, "the job invoice is dead");
     }
-    // end test
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The state machine and the actor of the README run in three applications, with the setting that it names. */
+/** The state machine of the README and the actor of pekko.md run in three applications, with the setting that it names. */
 @Tag("long")
 final class ReadmeExampleTest {
     private static final String SETTING = "raft.state-machine = com.shop.Tickets";

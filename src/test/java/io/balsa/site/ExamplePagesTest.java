@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +15,7 @@ final class ExamplePagesTest {
     @ParameterizedTest
     @CsvSource({
         "../../../README.md, Tickets, machine",
-        "../../../README.md, ReadmeExampleTest, actor",
+        "pekko.md, ReadmeExampleTest, actor",
         "embedding.md, EmbeddingExampleTest, submit",
         "embedding.md, EmbeddingExampleTest, subscribe",
         "embedding.md, EmbeddingExampleTest, admin",
@@ -23,7 +24,6 @@ final class ExamplePagesTest {
         "disk.md, SeenIds, bytes",
         "disk.md, EventLogTest, unit",
         "actors.md, ActorsExampleTest, worker",
-        "actors.md, ActorsExampleTest, test",
         "pekko.md, ../pekko/EventSubscribersTest, stream",
         "pekko.md, ../it/pekko/PekkoPageIT, actors",
         "pekko.md, ../it/pekko/PekkoPageIT, streams",
@@ -85,6 +85,25 @@ final class ExamplePagesTest {
                 .replaceAll("(?m)^.*(@Tag\\(|api\\.Tag;).*\n", "");
 
         assertThat(SitePages.read(page)).contains("```java\n" + code + "```");
+    }
+
+    /** The distribution has these files, so their pages leave out the imports. */
+    @ParameterizedTest
+    @CsvSource({"../../../README.md, Orders", "actors.md, OrdersTest"})
+    void showsTheClassOfAShippedFile(String page, String file) throws IOException {
+        String code = Files.readString(Path.of("src/test/java/io/balsa/example", file + ".java"));
+
+        assertThat(code.lines().count()).isLessThanOrEqualTo(50);
+        assertThat(SitePages.read(page)).contains("```java\n" + code.substring(code.indexOf("class " + file)) + "```");
+    }
+
+    @Test
+    void theReadmeShowsRealMethodsOfARole() throws IOException {
+        String role = Files.readString(Path.of("src/core/java/io/balsa/role/Candidate.java"));
+
+        assertThat(SitePages.block("README.md", "java", 1).split("\n\n"))
+                .hasSize(2)
+                .allSatisfy(method -> assertThat(role).contains(method.indent(4)));
     }
 
     private static int index(List<String> source, String marker) {

@@ -60,19 +60,6 @@ final class ClientJarIT {
         }
     }
 
-    @Test
-    void theProgramOfTheReadmeNeedsNoOtherJar() throws Exception {
-        int port = Ports.free();
-        Path source = Files.writeString(folder.resolve("Hello.java"), firstProgram("README.md", port));
-
-        try (Raft raft = start(port)) {
-            FirstAnswer.await(raft);
-            Shell.Result result = run(source);
-
-            assertThat(result.text()).as(result.err()).isEqualToIgnoringNewLines("visit 1");
-        }
-    }
-
     private static String firstProgram(String page, int port) throws IOException {
         return Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of(page)))

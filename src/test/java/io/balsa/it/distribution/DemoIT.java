@@ -32,7 +32,7 @@ final class DemoIT {
         assertThat(demo.code()).as(demo.text() + demo.err()).isZero();
         assertThat(demo.text()).contains(" leads in term ", " is killed ", " starts again", "PASS");
         ShownOutput.check(
-                "quickstart.md",
+                "../../../README.md",
                 "bin/demo.sh",
                 demo.text().replace(temporary.toString(), "/tmp"),
                 text -> text.replaceAll("balsa-demo\\S+", "balsa-demo"));

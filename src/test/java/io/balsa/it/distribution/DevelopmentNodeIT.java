@@ -69,9 +69,9 @@ final class DevelopmentNodeIT {
         Waiting.awaitEnd(started);
     }
 
-    /** The smoke test of {@code mvn verify}: it follows the README with the built distribution. */
+    /** The smoke test of {@code mvn verify}: it follows the manual with the built distribution. */
     @Test
-    void theReadmeAndThePrintedCommandsWorkAndTheDataIsKept() throws Exception {
+    void aProgramAndThePrintedCommandsWorkAndTheDataIsKept() throws Exception {
         Process node = start("first");
         List<String> commands = awaitCommands("first", node);
 
@@ -82,8 +82,7 @@ final class DevelopmentNodeIT {
             Shell.Result result = Shell.run(Shell.archiveOf("client"), "sh", "-c", command);
             assertThat(result.code()).as(command + result.err()).isZero();
         }
-        saveProgramOfReadme();
-        assertProgramPrints("visit 1");
+        runProgramOfManual();
         assertThat(stop(node)).isZero();
         assertThat(said("first")).containsOnlyOnce(LAST_LINE);
 
@@ -91,7 +90,6 @@ final class DevelopmentNodeIT {
         assertThat(InProcessClient.run(home, "get", "greeting").out())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("hello\n");
-        assertProgramPrints("visit 2");
     }
 
     @Test
@@ -155,23 +153,20 @@ final class DevelopmentNodeIT {
         return Files.readString(loaded).contains("org.apache.pekko.remote.");
     }
 
-    private void saveProgramOfReadme() throws IOException {
-        String program = SitePages.block("README.md", "java", 0);
-        assertThat(program).hasLineCount(10);
-        Files.writeString(home.resolve("Hello.java"), program.replace("8051", Integer.toString(http)));
+    private void runProgramOfManual() throws Exception {
+        String page = "src/site/markdown/client.md";
+        String program = SitePages.block(page, "java", 0);
+        Files.writeString(home.resolve("Invoice.java"), program.replace("8051", Integer.toString(http)));
         Files.createSymbolicLink(
                 Files.createDirectory(home.resolve("target")).resolve(Shell.HOME.getFileName()), Shell.HOME);
-    }
-
-    private void assertProgramPrints(String line) throws Exception {
         String timeout = "-Draft.client.timeout=" + Timeouts.client().getString("raft.client.timeout");
         Shell.Result result = Shell.run(
                 Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 " + timeout),
                 "sh",
                 "-c",
-                "cd \"$0\" && " + SitePages.block("README.md", "sh", 1),
+                "cd \"$0\" && " + SitePages.block(page, "sh", 0),
                 home.toString());
-        assertThat(result.text()).as(result.err()).isEqualToIgnoringNewLines(line);
+        assertThat(result.text()).as(result.err()).startsWith("locked with fence ");
     }
 
     @Test

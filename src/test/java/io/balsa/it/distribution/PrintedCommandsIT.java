@@ -2,6 +2,7 @@ package io.balsa.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.Connection;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Shell;
@@ -10,16 +11,17 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.it.manual.ExampleFolder;
 import io.balsa.it.manual.PageCommands;
 import io.balsa.it.manual.Reports;
+import io.balsa.site.SitePages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,10 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class PrintedCommandsIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
-    /**
-     * Commands that this test skips: {@link DemoIT} and {@link DevelopmentNodeIT} run them.
-     */
-    private static final Set<String> ELSEWHERE = Set.of("bin/demo.sh\n", "bin/node.sh --dev\n");
+    /** {@link DevelopmentNodeIT} runs this command. */
+    private static final String ELSEWHERE = "bin/node.sh --dev\n";
+
+    private static final Pattern ORDER = Pattern.compile("index \\d+, term (\\d+): Put\\[key=order-(\\d+), value=tea]");
 
     private static final String DIAGNOSE = "bin/client.sh diagnose";
     private static final String STATUS = "bin/client.sh status";
@@ -54,25 +56,69 @@ final class PrintedCommandsIT {
     @Test
     void runAsTheyArePrinted() throws Exception {
         example = new ExampleFolder(folder);
-        StringBuilder pages = new StringBuilder();
-        for (String page : List.of("README.md", "src/site/markdown/quickstart.md")) {
-            pages.append(Files.readString(Path.of(page)));
-        }
-        List<String> blocks = BLOCK.matcher(pages)
+        List<String> blocks = BLOCK.matcher(SitePages.read("quickstart.md"))
                 .results()
                 .map((MatchResult found) -> found.group(1))
-                .filter(block -> !ELSEWHERE.contains(block) && !block.endsWith("Hello.java\n"))
+                .filter(block -> !block.equals(ELSEWHERE))
                 .distinct()
                 .toList();
 
         assertThat(blocks).hasSizeGreaterThan(5);
-        // The three nodes also serve the commands that the pages print for a single one.
+        // The three nodes also serve the commands that the page prints for a single one.
         Map<Boolean, List<String>> byStart =
                 blocks.stream().collect(Collectors.partitioningBy(block -> block.startsWith("bin/node.sh")));
         for (String block : byStart.get(true)) {
             start(block.lines().toList());
         }
         follow(example.page("quickstart.md"), byStart.get(false));
+    }
+
+    /** The README of the archive has the same command without {@code target}; its first block is the demo. */
+    @Test
+    void theProgramOfTheReadmeGoesOnThroughTheLossOfTheLeader() throws Exception {
+        example = new ExampleFolder(folder);
+        Files.createSymbolicLink(folder.resolve("examples"), Shell.HOME.resolve("examples"));
+        String command = SitePages.block(Shell.HOME.resolve("README.md").toString(), "sh", 2);
+        assertThat(SitePages.block("README.md", "sh", 2).replace("target/" + Shell.HOME.getFileName() + "/", ""))
+                .isEqualTo(command);
+        start(SitePages.block("README.md", "sh", 1).lines().toList());
+        Path screen = folder.resolve("screen");
+        nodes.add(Shell.builder(
+                        Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -Draft.client.timeout=60s"),
+                        "sh",
+                        "-c",
+                        "exec " + command)
+                .directory(folder.toFile())
+                .redirectOutput(screen.toFile())
+                .redirectError(folder.resolve("errors").toFile())
+                .start());
+        Waiting.await("the first order", () -> !orders(screen).isEmpty());
+
+        Waiting.awaitEnd(List.of(nodes.get(leader()).destroyForcibly()));
+        int before = orders(screen).size();
+
+        Waiting.await("three more orders", () -> orders(screen).size() >= before + 3);
+        List<MatchResult> orders = orders(screen);
+        assertThat(orders.stream().map(order -> Integer.parseInt(order.group(2))))
+                .containsExactlyElementsOf(
+                        IntStream.rangeClosed(1, orders.size()).boxed().toList());
+        assertThat(orders.get(orders.size() - 1).group(1))
+                .as("the term")
+                .isNotEqualTo(orders.get(0).group(1));
+        assertThat(SitePages.block("README.md", "text", 1).lines()).allMatch(ORDER.asMatchPredicate());
+    }
+
+    private static List<MatchResult> orders(Path screen) throws IOException {
+        return ORDER.matcher(Files.readString(screen)).results().toList();
+    }
+
+    /** Returns the place of the leader among the processes. */
+    private int leader() {
+        try (Connection cluster =
+                Connection.open("http://127.0.0.1:" + example.httpPorts().get(0))) {
+            String name = Waiting.served(cluster.admin()::status).leader().orElseThrow();
+            return Integer.parseInt(name.substring("node-".length())) - 1;
+        }
     }
 
     private void follow(PageCommands quickstart, List<String> blocks) throws Exception {
