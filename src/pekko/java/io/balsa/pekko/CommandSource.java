@@ -1,6 +1,7 @@
 package io.balsa.pekko;
 
 import io.balsa.client.Connection;
+import io.balsa.client.LogGapException;
 import io.balsa.client.PerShard;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.protocol.Bookmark;
@@ -21,15 +22,38 @@ final class CommandSource {
     /** A shard has got as far as a bookmark, with or without a command for the subscriber. */
     private record Step<C>(int shard, GroupCommands.Entry entry, Optional<C> command) {}
 
+    /** The gap of one shard, on its way to the stage that knows how far the others have got. */
+    private static final class ShardGap extends RuntimeException {
+        private final int shard;
+        private final LogGapException gap;
+
+        ShardGap(int shard, LogGapException gap) {
+            this.shard = shard;
+            this.gap = gap;
+        }
+
+        LogGapException withAdvice(Bookmarks reached) {
+            Bookmark beyond = new Bookmark(gap.firstAvailable() - 1, Bookmark.NO_SOURCE);
+            String advice = gap.firstAvailable() > gap.firstMissing()
+                    ? "To go on without them, subscribe after the bookmark \"" + reached.with(shard, beyond) + "\""
+                    : "To begin again with the oldest command, subscribe without a bookmark";
+            return new LogGapException(
+                    gap.firstMissing(),
+                    gap.firstAvailable(),
+                    gap.getMessage() + ". " + advice + ". A reader that must miss nothing needs events or a watch");
+        }
+    }
+
     /** @throws IllegalArgumentException when the text is not a bookmark */
     static Bookmarks parse(String bookmark) {
+        String problem = "\"" + bookmark + "\" is not a place in the log: give the whole bookmark of a command, its"
+                + " index, or 0 for the beginning";
         try {
-            return Bookmarks.parse(bookmark);
+            return Optional.of(Bookmarks.parse(bookmark))
+                    .filter(parsed -> !parsed.all().contains(Bookmark.CONFIRMED))
+                    .orElseThrow(IllegalArgumentException::new);
         } catch (IllegalArgumentException invalid) {
-            throw new IllegalArgumentException(
-                    "\"" + bookmark + "\" is not a place in the log: give the whole bookmark of a command, its index,"
-                            + " or 0 for the beginning",
-                    invalid);
+            throw new IllegalArgumentException(problem, invalid);
         }
     }
 
@@ -53,13 +77,15 @@ final class CommandSource {
                         "the bookmark " + after + " has " + after.all().size()
                                 + " places, but this state machine has " + groups.count()
                                 + " logs: give the bookmark of one of its own commands"));
-        AtomicReference<Bookmarks> reached = new AtomicReference<>(start);
+        // Until a shard has found its oldest command, its bookmark is 0. So a resume may get a gap, but skips nothing.
+        AtomicReference<Bookmarks> reached = new AtomicReference<>(start.atLeast(parse("0")));
         return Source.range(0, groups.count() - 1)
                 .flatMapMerge(groups.count(), shard -> steps(groups, shard, format, start.in(shard)))
                 .mapConcat(step -> committed(
                         step,
                         reached.updateAndGet(
-                                all -> all.with(step.shard(), step.entry().bookmark()))));
+                                all -> all.with(step.shard(), step.entry().bookmark()))))
+                .mapError(ShardGap.class, gap -> gap.withAdvice(reached.get()));
     }
 
     private static <C> Source<Step<C>, NotUsed> steps(
@@ -69,6 +95,7 @@ final class CommandSource {
                         () -> new GroupCommands(groups.get(shard), log, format, after),
                         GroupCommands::next,
                         GroupCommands::close)
+                .mapError(LogGapException.class, gap -> new ShardGap(shard, gap))
                 .mapConcat(entries -> entries)
                 .map(entry -> new Step<>(shard, entry, decode(entry, log, format)));
     }

@@ -5,6 +5,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.LogGapException;
 import io.balsa.client.LogSubscription;
 import io.balsa.client.RefusedException;
+import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
@@ -27,9 +28,6 @@ import java.util.concurrent.CompletionStage;
  * cover. Each call of {@link #next} takes one step: it asks, reads entries, or returns those that are covered.
  */
 final class GroupCommands {
-    private static final String AFTER_A_GAP = "Read the state again if you keep a copy of it, and subscribe without a"
-            + " bookmark. A reader that must miss nothing needs events";
-
     private final Connection connection;
     private final String name;
     private final CommandFormat<?> format;
@@ -90,8 +88,7 @@ final class GroupCommands {
     }
 
     private synchronized List<Entry> onAnswer(Applied reply) {
-        AppliedCommands answer = AppliedCommands.decode(reply.reply())
-                .orElseThrow(() -> refused("the leader is too old to serve a subscriber: upgrade all nodes to 1.3.0"));
+        AppliedCommands answer = AppliedCommands.decode(reply.reply()).orElseThrow(this::tooOld);
         requireMachine(answer);
         long newest =
                 unchecked.isEmpty() ? reached.position() : unchecked.getLast().index();
@@ -104,6 +101,12 @@ final class GroupCommands {
         }
         applied = Optional.of(answer);
         return List.of();
+    }
+
+    /** If an earlier leader has answered, the cluster is being upgraded, and the subscription waits for that. */
+    private RuntimeException tooOld() {
+        String reason = "the leader is too old to serve a subscriber: upgrade all nodes to 1.3.0";
+        return applied.isPresent() ? new UnavailableException(reason) : refused(reason);
     }
 
     private void requireMachine(AppliedCommands answer) {
@@ -210,7 +213,8 @@ final class GroupCommands {
                 from,
                 firstAvailable,
                 "the commands from index " + from + " to " + (firstAvailable - 1) + " of " + name
-                        + " are no longer available, usually because a snapshot has replaced them. " + AFTER_A_GAP);
+                        + " are no longer available: a snapshot has replaced them, or the leader no longer knows which"
+                        + " of them were applied");
     }
 
     private LogGapException otherLog() {
@@ -219,8 +223,7 @@ final class GroupCommands {
                 next,
                 next,
                 "the subscriber has got to index " + reached.position() + ", but not in " + name + " as it is now: the"
-                        + " cluster was restored, recovered or set up anew, or the bookmark is from another one. "
-                        + AFTER_A_GAP);
+                        + " cluster was restored, recovered or set up anew, or the bookmark is from another one");
     }
 
     private static RefusedException refused(String reason) {

@@ -16,9 +16,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  * the cluster has refused does not arrive. For a set, the commands of all shards arrive, each shard's in order.
  *
  * <p>The subscription waits through elections and outages, and for a cluster that has not started. Any other failure is
- * its last delivery. That is a {@link LogGapException} if a snapshot has replaced the next command, or the cluster was
- * restored. The subscription ends without a message when the subscriber stops, and when the node or the connection is
- * closed.
+ * its last delivery. That is a {@link LogGapException} if the next command is no longer available, or the cluster was
+ * restored. The subscription ends without a message when the subscriber or the actor that got this message stops, and
+ * when the node or the connection is closed.
  *
  * <p>It replaces an earlier subscription of the same subscriber to the same type at the same actor. So a subscriber
  * that has restarted just subscribes again. One delivery of the earlier subscription may still be in its mailbox.
@@ -72,7 +72,10 @@ public final class SubscribeToCommands<C> implements MachineActor.Request, KeyVa
         return new SubscribeToCommands<>(this, CommandSource.parse(bookmark));
     }
 
-    /** Like {@link #after(String)}, but with an index, such as that of a read. A set has no common index but 0. */
+    /**
+     * Like {@link #after(String)}, but with an index, such as that of a read. Store a bookmark instead, because after a
+     * restore an index may belong to another command. A set has no common index but 0.
+     */
     public SubscribeToCommands<C> after(long index) {
         return after(Long.toString(index));
     }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.LogGapException;
 import io.balsa.it.fixture.ClientKind;
@@ -20,9 +21,11 @@ import io.balsa.pekko.CommittedCommand;
 import io.balsa.pekko.KeyValueActor;
 import io.balsa.pekko.KeyValueCommand;
 import io.balsa.pekko.KeyValueCommand.Increment;
+import io.balsa.pekko.MachineActor;
 import io.balsa.pekko.SubscribeToCommands;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
+import io.balsa.typed.TypedClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -153,8 +157,35 @@ final class CommandsUnderFaultsIT {
             CompletionStage<CommittedCommand<Increment>> oldest =
                     BalsaStreams.commands(client, Increment.class).runWith(Sink.head(), kit.system());
 
-            assertThat(gap()).hasMessageContainingAll("from index 1 to", "a snapshot", "subscribe without a bookmark");
+            assertThat(gap()).hasMessageContainingAll("from index 1 to", "a snapshot", "subscribe after the bookmark");
             assertThat(join(oldest).command().by()).isEqualTo(1);
+        }
+    }
+
+    /** The first bookmark of a set may be older than the first step of another shard. */
+    @Test
+    void theGapOfOneShardNamesTheBookmarkWithWhichTheWholeSetGoesOn() {
+        try (TestCluster cluster =
+                single().shards("sums", 2, KeyValueMachine::new).start()) {
+            TypedClient set = TypedClient.ofSet(cluster.client(), "sums");
+            List<BalsaClient> shards = join(cluster.client().shards("sums")).all();
+            shards.forEach(shard -> join(increment(shard.connection(), 1)));
+            CommittedCommand<Increment> first =
+                    join(BalsaStreams.commands(set, Increment.class).runWith(Sink.head(), kit.system()));
+            Connection other = shards.get(1 - first.shard()).connection();
+            join(other.admin().snapshot("node-1"));
+            cluster.nodes().get(0).crash();
+            cluster.nodes().get(0).restart();
+            join(increment(other, 2));
+            ActorRef<MachineActor.Request> actor = kit.spawn(MachineActor.create(set));
+
+            actor.tell(fromOldest().after(first.bookmark()));
+
+            String advice = gap().getMessage();
+            assertThat(advice).contains("of the shard sums-" + (1 - first.shard()));
+            actor.tell(fromOldest().after(advice.split("\"", -1)[1]));
+            expect(2);
+            subscriber.expectNoMessage();
         }
     }
 
