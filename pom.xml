@@ -47,7 +47,7 @@
     <!-- For the profile api. A module with public classes turns it on, and may name what is internal without the mark. -->
     <api.skip>true</api.skip>
     <api.internal/>
-    <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/762e56b</last.release>
+    <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/14a5ccd</last.release>
     <maven.compiler.release>17</maven.compiler.release>
     <skipTests>false</skipTests>
     <!-- Whether bin/cds.sh is left out. It pays off only in the profile all, whose tests start many processes. -->

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Released operations keep their bytes and their format level, and no other operation gets a released level. */
 final class KvKindsTest {
-    private static final int NEWEST_RELEASED = FormatLevel.FIFTH;
+    private static final int NEWEST_RELEASED = FormatLevel.SIXTH;
 
     private static final byte[] KEY = {0x0a};
     private static final byte[] VALUE = {0x0b};

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * shards, a state on disk, and pending timers, stashed commands, sessions and events, in snapshots and in logs.
  *
  * <p>The assertions are in {@code auction.Released}, whose source is in {@code auction.jar}. Outgoing connections can
- * take the ports in the data, so the nodes move to reserved ones.
+ * take the ports in the data, so the nodes move to reserved ones. The data of 1.2.0 has timers for dates on 4 January
+ * 2027, which fire only if the host's clock has passed them.
  */
 final class ReleasedShardsIT {
     private static final List<String> IDS = List.of("node-1", "node-2", "node-3");
