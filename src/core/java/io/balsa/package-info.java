@@ -7,6 +7,8 @@
  * state machine extends {@code typed.TypedMachine} or {@code machine.DiskMachine}, or implements {@code
  * machine.StateMachine}. Locks, elections and shared values are in {@code coordination.Coordination}.
  *
+ * <p>To read the code, begin with {@code src/site/markdown/tour.md}, which follows an election and a write.
+ *
  * <p>The sources have eight modules. Packages are below {@code io.balsa}:
  *
  * <pre>
@@ -55,25 +57,25 @@
  *                            role.replication.SnapshotSender, role.replication.SnapshotTransfer
  * </pre>
  *
- * <p>A command passes through these classes, from the socket to the disk and back:
+ * <p>The code has some words of its own:
  *
  * <pre>
- * client      client.RequestQueue, client.delivery.RequestDispatcher: batch commands and send them to the leader
- * network     transport.InboundQueue (limits), protocol.ClientRequest.Submit, role.RaftNode
- * leader      role.Leader#onSubmit, role.log.RaftLog (memory), then at the same time
- *               journal.Journal, storage.SegmentedLog: write and sync; answered by protocol.Local.Persisted
- *               role.replication.Replication: send to the followers; answered by protocol.AppendEntries.Response
- * commit      role.Leader#advanceCommit, role.log.CommitQueue
- * apply       machine.apply.Applier, machine.session.Sessions, your machine.StateMachine
- * answer      machine.apply.PendingReplies, protocol.reply.ClientReply, client.ClientActor
+ * allotment   the part of its nodes' quotas that one group may fill at present (model.Allotment)
+ * ballot      the term and the vote, as saved on disk (storage.HardState)
+ * decisions   what leaders have put into the configuration besides members, such as quotas (model.Decisions)
+ * edition     the version of a greeting or table that is sent only when it has changed (protocol.Edition)
+ * founding    bootstrapping: servers with empty logs form a new cluster (role.discovery.Founding)
+ * greeting    a hello message, which servers exchange besides Raft's messages (protocol.Hello)
+ * lineage     a log's newest terms, each with a random number that shows where two logs diverge (model.Lineage)
+ * playing     running a certain version of a state machine (model.Decisions#playing)
+ * upkeep      a leader's work for all replicas: expiry, comparisons, quotas and versions (role.replica.LeaderUpkeep)
+ * vouching    a node's pulses replace the heartbeats of its idle shards (role.admission.Vouching)
  * </pre>
  *
  * <p>Where to look, and where to begin a change:
  *
  * <pre>
  * Elections and replication
- *   what a server does with a message           role.Role for all roles; then role.Follower#rules, role.Leader#rules,
- *                                               and so on
  *   a vote is refused while a leader is heard   role.Role#disturbs, role.Role#onPreVote, role.lease.VoterLease
  *   a closed connection starts the election     role.election.CampaignTimer
  *   a leader steps down                         role.election.CheckQuorum (no majority), role.Role#adoptTerm (newer
@@ -96,8 +98,6 @@
  *
  * Disk and snapshots
  *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also detects corruption
- *   an acknowledgement waits for its sync       role.Follower#onPersisted and role.Leader#onPersisted, after
- *                                               journal.Journal#onFlush
  *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
  *   the disk is full                            journal.Journal, storage.StorageFullException
  *   files of the data folder vanish             storage.GuardedDisk while running, storage.LogEnd at startup
@@ -122,6 +122,8 @@
  *   the key-value store moves to disk or back   kv.Placement; role.replica.Quotas says which quota applies
  *
  * Clients and state machines
+ *   a command is queued, sent and answered      client.RequestQueue, client.ClientActor; on the server,
+ *                                               transport.InboundQueue (limits), machine.apply.PendingReplies
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
  *                                               servers and retries requests
  *   an HTTP client switches to another node     client.tunnel.Failover, for client.HttpTransport; http.tunnel is the
@@ -196,10 +198,8 @@
  *   add a setting                               reference.conf, config.SettingsReader, config.Settings
  * </pre>
  *
- * <p>A reading order: {@code model} (values), {@code protocol} (messages), {@code role.Role} and the four roles
- * (rules), {@code journal} and {@code storage} (disk), {@code machine} (state machine), {@code client} and {@code
- * io.balsa.Raft} (use). {@code trace} records what a server does, and {@code storage.offline} examines the folder of a
- * stopped server. The design rules and their reasons are in {@code src/site/markdown/decisions.md}.
+ * <p>{@code trace} records what a server does, and {@code storage.offline} examines the folder of a stopped server. The
+ * design rules and their reasons are in {@code src/site/markdown/decisions.md}.
  *
  * <p>Programs may use every class that is not marked with {@link io.balsa.InternalApi}. These classes have Javadoc,
  * and later versions keep them.
