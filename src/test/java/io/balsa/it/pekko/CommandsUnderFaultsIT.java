@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -64,9 +65,7 @@ final class CommandsUnderFaultsIT {
             List<CompletionStage<Written>> writes = new ArrayList<>();
             for (int round = 0; round < 2; round++) {
                 TestNode leader = cluster.leader();
-                for (int more = 0; more < 300; more++) {
-                    writes.add(increment(cluster.client(), writes.size()));
-                }
+                IntStream.range(0, 300).forEach(more -> writes.add(increment(cluster.client(), writes.size())));
                 leader.crash();
                 writes.forEach(write -> join(write));
                 leader.restart();
