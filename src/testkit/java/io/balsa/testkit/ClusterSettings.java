@@ -61,9 +61,14 @@ final class ClusterSettings {
         chosen.put("raft.data-dir", folder.toString());
         chosen.put(MessageFilter.SETTING, true);
         nodes.forEach(node -> chosen.put("raft.peers." + node.id(), node.address()));
-        Config config = ConfigFactory.parseMap(chosen).withFallback(settings).withFallback(DEFAULTS);
+        Config config = ConfigFactory.parseMap(chosen).withFallback(settings).withFallback(ofThisJvm()).withFallback(DEFAULTS);
         boolean quick = nodes.size() == 1 && TIMING.stream().noneMatch(key -> has(settings, key));
         return quick ? config.withFallback(SINGLE_NODE_TIMING) : config;
+    }
+
+    /** The nodes share the class path of the test, so they tolerate a mix of Pekko's versions if the test does. */
+    private static Config ofThisJvm() {
+        return ConfigFactory.systemProperties().withOnlyPath("pekko.fail-mixed-versions");
     }
 
     /** Also works for settings with substitutions that are not resolved yet. */
