@@ -52,6 +52,9 @@ final class FrameReader {
 
     private static final byte HANDSHAKE_REQUEST = 'd';
 
+    /** The first byte of a TLS connection (RFC 8446, §5.1). */
+    private static final byte TLS_HANDSHAKE = 22;
+
     private final int maxOrdinaryBytes;
     private final int maxLargeBytes;
     private final ByteBuffer head =
@@ -189,7 +192,10 @@ final class FrameReader {
         greeted = true;
         stream = announced;
         maxFrameBytes = stream <= LAST_ORDINARY ? maxOrdinaryBytes : maxLargeBytes;
-        if (stream == 0 || stream > LAST_ORDINARY + 1) {
+        if (head.get(0) == TLS_HANDSHAKE) {
+            fault = Optional.of(
+                    "a TLS handshake, although raft.tls is off here (a client that gets no answer tries one)");
+        } else if (stream == 0 || stream > LAST_ORDINARY + 1) {
             fault = Optional.of("stream " + stream + ", which Artery does not have");
         }
         head.clear().limit(LENGTH);

@@ -99,6 +99,11 @@ final class FrameReaderTest {
         assertThat(read(greeting(stream))).get().asString().contains("stream " + stream);
     }
 
+    @Test
+    void theBeginningOfTlsIsNamed() {
+        assertThat(read(new byte[] {22, 3, 3, 1, (byte) 131})).get().asString().contains("raft.tls is off");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 18, 22, 26})
     void bytesThatAreNoEnvelopeAreFoundByTheirHeader(int changed) {
