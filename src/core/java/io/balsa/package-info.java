@@ -126,6 +126,7 @@
  *                                               transport.InboundQueue (limits), machine.apply.PendingReplies
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
  *                                               servers and retries requests
+ *   a client reads variables and -D             config.ProcessSettings
  *   an HTTP client switches to another node     client.tunnel.Failover, for client.HttpTransport; http.tunnel is the
  *                                               node's end
  *   a repeated command is applied once          machine.session.Sessions#apply

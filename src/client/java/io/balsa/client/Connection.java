@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
@@ -10,6 +9,7 @@ import io.balsa.client.delivery.Freshness;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.config.JarVersions;
 import io.balsa.config.ModulePath;
+import io.balsa.config.ProcessSettings;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -46,12 +46,18 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /**
-     * Opens a connection with the default settings, to whichever cluster these nodes belong to. The actor client
-     * learns the other members from the first answer, and later ones while it is in use.
+     * Opens a connection to whichever cluster these nodes belong to. The actor client learns the other members from the
+     * first answer, and later ones while it is in use.
+     *
+     * <p>The settings come from environment variables such as {@code RAFT_CLIENT_TIMEOUT}, or else from system
+     * properties such as {@code raft.client.timeout}. They never change the addresses or the cluster. If they describe a
+     * node ({@code raft.node-id}, {@code raft.data-dir} or {@code raft.discovery.address}), only {@code raft.client} is
+     * read, and not that node's {@code raft.tls}.
      *
      * @param nodes {@code host:port} of at least one node, as in {@code raft.peers}; or {@code http://host:port} or
      *     {@code https://host:port} of a load balancer, or of all nodes that the client may use
      * @throws IllegalArgumentException when there is none, or an address has none of these forms
+     * @throws io.balsa.config.BadConfigException listing all invalid settings
      */
     public static Connection open(String... nodes) {
         JarVersions.requireEqual();
@@ -59,14 +65,16 @@ public final class Connection implements BalsaClient, AutoCloseable {
             throw new IllegalArgumentException("no node is given: name at least one, such as \"127.0.0.1:7051\"");
         }
         List<String> endpoints = List.of(nodes);
+        Config settings = ProcessSettings.real().forAddresses();
         return HttpClientSettings.hasHttp(endpoints)
-                ? open(endpoints, new Target("", ""), ConfigFactory.empty())
-                : Transport.Actors.find().open(endpoints);
+                ? open(endpoints, new Target("", ""), settings)
+                : Transport.Actors.find().open(endpoints, settings);
     }
 
     /**
      * Opens a connection to the cluster that a configuration describes. The configuration of any node will do. The
-     * actor client also learns of members that the configuration lacks.
+     * actor client also learns of members that the configuration lacks. Environment variables and system properties
+     * set the keys of {@code raft.client} that the configuration leaves out, except the endpoints.
      *
      * @param config has at least {@code raft.client.endpoints} for HTTP, or else {@code raft.cluster-id} and {@code
      *     raft.peers}; {@code raft.client} and {@code raft.tls} have the settings of the client
@@ -74,11 +82,12 @@ public final class Connection implements BalsaClient, AutoCloseable {
      */
     public static Connection open(Config config) {
         JarVersions.requireEqual();
-        if (!HttpClientSettings.hasEndpoints(config)) {
-            return Transport.Actors.find().open(config);
+        Config complete = ProcessSettings.real().complete(config);
+        if (!HttpClientSettings.hasEndpoints(complete)) {
+            return Transport.Actors.find().open(complete);
         }
         ModulePath.warnForClient();
-        HttpClientSettings settings = HttpClientSettings.of(config);
+        HttpClientSettings settings = HttpClientSettings.of(complete);
         return HttpTransport.open(settings, new Target(settings.clusterId(), settings.group()));
     }
 
@@ -89,7 +98,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * @throws io.balsa.config.BadConfigException listing all problems
      * @param endpoints {@code host:port} or the full address of nodes, or HTTP addresses; one that answers is enough
      * @param target the cluster and group that must answer; an empty name is taken from the first node that answers
-     * @param configuration {@code raft.client} has the settings of the client; defaults are added
+     * @param configuration {@code raft.client} has the settings of the client; only defaults are added
      */
     @LowLevel
     public static Connection open(List<String> endpoints, Target target, Config configuration) {

@@ -110,7 +110,7 @@ public interface Transport {
         }
 
         /** Does {@link Connection#open(String...)}. */
-        Connection open(List<String> nodes);
+        Connection open(List<String> nodes, Config settings);
 
         /** Does {@link Connection#open(Config)}. */
         Connection open(Config config);

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
-import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardSet;
@@ -37,7 +36,7 @@ public record HttpClientSettings(
         ClientSettings client,
         ClientCredentials credentials) {
     private static final String SECTION = "raft.client";
-    private static final String ENDPOINTS = "raft.client.endpoints";
+    static final String ENDPOINTS = "raft.client.endpoints";
     private static final String TOKEN = "raft.client.token";
     private static final String TOKEN_FILE = "raft.client.token-file";
     private static final String SOURCE = "configuration";
@@ -131,15 +130,9 @@ public record HttpClientSettings(
     static Optional<Config> ofVariables(Map<String, String> environment) {
         Map<String, String> unread = new HashMap<>(environment);
         unread.keySet().removeIf(name -> !name.startsWith("RAFT_") || name.equals("RAFT_ENDPOINTS"));
-        Config config = DEFAULTS;
-        for (Map.Entry<String, ConfigValue> setting : DEFAULTS.entrySet()) {
-            String name = ConfigReader.variable(setting.getKey());
-            if (unread.containsKey(name)) {
-                config = config.withValue(
-                        setting.getKey(),
-                        ConfigValueFactory.fromAnyRef(unread.remove(name), "environment variable " + name));
-            }
-        }
+        List<String> keys = DEFAULTS.entrySet().stream().map(Map.Entry::getKey).toList();
+        keys.forEach(key -> unread.remove(ConfigReader.variable(key)));
+        Config config = ProcessSettings.variables(keys, environment).withFallback(DEFAULTS);
         boolean hasProperties = System.getProperties().stringPropertyNames().stream()
                 .anyMatch(name -> name.startsWith("raft.") || name.startsWith("pekko."));
         return unread.isEmpty() && !hasProperties ? Optional.of(config) : Optional.empty();

@@ -2,7 +2,9 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValue;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -15,6 +17,9 @@ import java.util.function.Function;
  */
 record ValueType<T extends Comparable<T>>(String what, BiFunction<Config, String, T> get, Function<T, String> show) {
     private static final long KIB = 1024;
+
+    /** A larger number without a unit is meant as bytes. */
+    private static final long SMALL_SIZE = 64 * KIB;
 
     static final ValueType<Duration> DURATION =
             new ValueType<>("a duration, for example 100 ms", Config::getDuration, ValueType::showDuration);
@@ -31,6 +36,25 @@ record ValueType<T extends Comparable<T>>(String what, BiFunction<Config, String
             throw new ConfigException.BadValue(key, "not a whole number");
         }
         return config.getLong(key);
+    }
+
+    /**
+     * Returns a warning if a number lacks the unit that the default of its setting has.
+     *
+     * @param usual that default
+     */
+    static Optional<String> missingUnit(ConfigValue value, ConfigValue usual) {
+        String number = String.valueOf(value.unwrapped()).strip();
+        String example = String.valueOf(usual.unwrapped());
+        if (!number.matches("\\d+(\\.\\d+)?") || Double.parseDouble(number) == 0) {
+            return Optional.empty();
+        } else if (example.matches("\\d+ (ms|s|m|h|d)")) {
+            return Optional.of(
+                    "has no unit, so it is " + number + " milliseconds. Write " + number + " s or " + number + " ms");
+        }
+        return example.matches("\\d+ [KMG]iB") && Double.parseDouble(number) < SMALL_SIZE
+                ? Optional.of("has no unit, so it is " + number + " bytes. Add B, KiB or MiB")
+                : Optional.empty();
     }
 
     static String showDuration(Duration duration) {

@@ -20,8 +20,8 @@ import javax.net.ssl.TrustManager;
 @InternalApi
 public final class ClientCredentials {
     /** The next step for a client that has shown nothing. */
-    public static final String ADVICE = "the client has sent no token; set raft.client.token-file (for client.sh also"
-            + " RAFT_CLIENT_TOKEN), or show a certificate over https:// with " + TlsFiles.OWN_SETTINGS;
+    public static final String ADVICE = "the client has sent no token; set raft.client.token-file or"
+            + " RAFT_CLIENT_TOKEN, or show a certificate over https:// with " + TlsFiles.OWN_SETTINGS;
 
     private static final String TOKEN_FILE = "raft.client.token-file";
 

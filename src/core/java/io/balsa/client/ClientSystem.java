@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.ClientSettings;
@@ -32,8 +31,8 @@ final class ClientSystem implements Transport.Actors {
     private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
 
     @Override
-    public Connection open(List<String> nodes) {
-        return open(nodes, new Target("", ""), ConfigFactory.empty(), true);
+    public Connection open(List<String> nodes, Config settings) {
+        return open(nodes, new Target("", ""), ClientConfig.checked(settings), true);
     }
 
     @Override

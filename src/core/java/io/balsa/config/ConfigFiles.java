@@ -113,18 +113,18 @@ final class ConfigFiles {
     }
 
     private static Config environmentLayer(Map<String, String> environment) {
-        Config layer = ConfigFactory.empty();
+        List<String> keys = new ArrayList<>();
         for (String key : RenamedSettings.KNOWN.with(
                 UnknownKeys.names(ClassPath.unresolvedDefaults().getObject("raft")))) {
             String name = ConfigReader.variable(key);
             String value = environment.get(name);
             if (value != null && ServiceLinks.isOne(name, value)) {
                 LoggerFactory.getLogger(ConfigFiles.class).warn(SERVICE_LINK, name, value);
-            } else if (value != null) {
-                layer = layer.withFallback(ConfigFactory.parseMap(Map.of(key, value), "environment variable " + name));
+            } else {
+                keys.add(key);
             }
         }
-        return layer;
+        return ProcessSettings.variables(keys, environment);
     }
 
     /** Returns a file with its includes, not resolved. */

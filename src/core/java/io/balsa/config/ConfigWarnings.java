@@ -2,8 +2,6 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import io.balsa.InternalApi;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,12 +9,11 @@ import org.slf4j.LoggerFactory;
 @InternalApi
 public final class ConfigWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigWarnings.class);
-    private static final Set<Problem> LOGGED = ConcurrentHashMap.newKeySet();
 
     private ConfigWarnings() {}
 
     public static void log(Problem warning) {
-        if (LOGGED.add(warning)) {
+        if (ProcessSettings.isFirst(warning)) {
             LOG.warn("{} {}", warning.place(), warning.text());
         }
     }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,13 +22,6 @@ import java.util.stream.Stream;
  * value that a comment cuts off, or one that another setting turns off. Earlier versions started with all of them.
  */
 final class DoubtfulValues {
-    private static final Pattern DURATION = Pattern.compile("\\d+ (ms|s|m|h|d)");
-    private static final Pattern SIZE = Pattern.compile("\\d+ [KMG]iB");
-    private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
-
-    /** A larger number without a unit is meant as bytes. */
-    private static final long SMALL_SIZE = 64 * 1024;
-
     private final ConfigReader configReader;
     private final RepeatedKeys repeated = new RepeatedKeys();
     private final Map<String, FileText> files = new HashMap<>();
@@ -105,18 +97,10 @@ final class DoubtfulValues {
     }
 
     private void checkUnit(String key, ConfigValue value) {
-        String number = text(value).strip();
-        if (!NUMBER.matcher(number).matches() || Double.parseDouble(number) == 0 || !configReader.usable(key)) {
-            return;
-        }
-        String usual = ConfigReader.find(configReader.known().atKey("raft"), key)
-                .map(DoubtfulValues::text)
-                .orElse("");
-        if (DURATION.matcher(usual).matches()) {
-            warn(key, "has no unit, so it is " + number + " milliseconds. Write " + number + " s or " + number + " ms");
-        } else if (SIZE.matcher(usual).matches() && Double.parseDouble(number) < SMALL_SIZE) {
-            warn(key, "has no unit, so it is " + number + " bytes. Add B, KiB or MiB");
-        }
+        ConfigReader.find(configReader.known().atKey("raft"), key)
+                .filter(usual -> configReader.usable(key))
+                .flatMap(usual -> ValueType.missingUnit(value, usual))
+                .ifPresent(why -> warn(key, why));
     }
 
     private void checkLine(String key, ConfigValue value) {

@@ -41,7 +41,8 @@ final class ConfigurationPageTest {
               or `TiB`. Write numbers without commas. A node reads its settings when it starts.
             - **Precedence:** for `bin/node.sh` and `bin/client.sh`, an environment variable overrides a system
               property, which overrides the file. A file can also use any variable, as in
-              `raft.data-dir = ${?DATA}`.
+              `raft.data-dir = ${?DATA}`. A node in your program reads only its `Config`, unless
+              [Spring](spring.md) starts it. [Clients](client.md#addresses-and-settings) read variables too.
             - **Mistakes:** an unknown key under `raft`, or a value outside its range, is an error. A setting that has
               no effect, such as one outside `raft { }`, causes a warning. If that setting was meant to turn on tokens
               or TLS, a node refuses the file, unless it runs your own state machine.

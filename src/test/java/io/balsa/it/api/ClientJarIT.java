@@ -60,6 +60,41 @@ final class ClientJarIT {
         }
     }
 
+    @Test
+    void aTimeoutFromOutsideReachesEveryWayToOpenAClient() throws Exception {
+        Path source = Files.writeString(folder.resolve("Timeouts.java"), """
+                import io.balsa.client.Connection;
+                public class Timeouts {
+                    public static void main(String[] args) {
+                        var config = com.typesafe.config.ConfigFactory.parseString(args[1]);
+                        try (var one = Connection.open(args[0]); var other = Connection.open(config)) {
+                            System.out.print(one.timeout() + " " + other.timeout());
+                        }
+                    }
+                }
+                """);
+        String address = "127.0.0.1:" + Ports.free();
+
+        assertTimeouts(
+                source, fiveJars(), "http://" + address, "raft.client.endpoints = \"http://%s\"".formatted(address));
+        assertTimeouts(
+                source, Shell.HOME + "/lib/*", address, "raft { cluster-id = c, peers.n = \"%s\" }".formatted(address));
+    }
+
+    private static void assertTimeouts(Path source, String jars, String address, String config) throws Exception {
+        String java = ProcessHandle.current().info().command().orElseThrow();
+        Shell.Result result = Shell.run(
+                Map.of("RAFT_CLIENT_TIMEOUT", "17s", "RAFT_NODE_ID", "node-1", "RAFT_TLS_ENABLED", "on"),
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                jars,
+                source.toString(),
+                address,
+                config);
+        assertThat(result.text()).as(result.err()).contains("PT17S PT17S");
+    }
+
     private static String firstProgram(String page, int port) throws IOException {
         return Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of(page)))
