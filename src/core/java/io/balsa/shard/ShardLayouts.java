@@ -21,6 +21,7 @@ import io.balsa.role.replica.Placement;
 import io.balsa.role.replica.QuotaPool;
 import io.balsa.role.state.Node;
 import io.balsa.storage.FolderRefusedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,6 +44,8 @@ import java.util.stream.Stream;
  * decides.
  */
 final class ShardLayouts implements Placement {
+    /** Every start has obstacles that pass by themselves. They are reported only if a set waits for so long. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Node node;
     private final PeerReplicas others;
@@ -50,6 +53,7 @@ final class ShardLayouts implements Placement {
     private final Host host;
     private final Declarations declarations;
     private final Map<ShardSet, String> loggedObstacles = new HashMap<>();
+    private final Map<ShardSet, Long> waitingSince = new HashMap<>();
     private final ShardMoves moves = new ShardMoves();
     private final SetRemoval.FreshSizes freshSizes = new SetRemoval.FreshSizes();
     private final Map<String, ShardReport> lastReports = new HashMap<>();
@@ -311,10 +315,15 @@ final class ShardLayouts implements Placement {
             Sharding next = planner(map()).place(set, storageIds());
             return node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH
                     ? Optional.of(next)
-                    : notPlacing(set, "it waits for format level 5, which raft.format-level must allow on all nodes");
+                    : waiting(set, "it waits for format level 5, which raft.format-level must allow on all nodes");
         } catch (ShardPlanner.Obstacle obstacle) {
-            return notPlacing(set, obstacle.getMessage());
+            return obstacle.mayPass() ? waiting(set, obstacle.getMessage()) : notPlacing(set, obstacle.getMessage());
         }
+    }
+
+    private Optional<Sharding> waiting(ShardSet set, String reason) {
+        long since = waitingSince.computeIfAbsent(set, first -> node.clock().now());
+        return node.clock().isWithin(PATIENCE, since) ? Optional.empty() : notPlacing(set, reason);
     }
 
     /** A reason that differs only in a number of bytes is not logged again. */

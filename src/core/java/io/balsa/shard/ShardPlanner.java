@@ -35,6 +35,10 @@ record ShardPlanner(ShardMap map, PlannedRoom room, boolean mayHaveFewer) {
             this.mayPass = mayPass;
         }
 
+        boolean mayPass() {
+            return mayPass;
+        }
+
         /** A client repeats its request within its timeout if the obstacle may pass by itself. */
         AdminReply answer(AdminRequest request) {
             return new Begun(
