@@ -3,15 +3,19 @@ package io.balsa.typed;
 import io.balsa.InternalApi;
 import io.balsa.typed.effect.BoundHandlers;
 import io.balsa.typed.effect.EffectState;
+import io.balsa.typed.json.TypeTrial;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** What the test kit must know of a typed machine, on the heap or on disk, beyond what its host knows. */
+/** What the test kit and a development node must know of a typed machine, on the heap or on disk, beyond what its host knows. */
 @InternalApi
 public final class TypedInspection {
     private final Typed machine;
@@ -42,6 +46,29 @@ public final class TypedInspection {
     /** Does {@link #decodeReply} for a query. */
     public <R> R decodeAnswer(Query<R> query, byte[] answer) {
         return decode(query, newest().<R>formatOf(query), answer);
+    }
+
+    /**
+     * Makes up a request with a routing key, and returns its name, a blank and its JSON. Empty if there is no such
+     * record, its constructor rejects the values, or its codec writes no JSON.
+     *
+     * @param kind {@link Command} or {@link Query}
+     */
+    public Optional<String> routedExample(Class<?> kind) {
+        return newest().types()
+                .filter(type -> kind.isAssignableFrom(type) && RoutingKeys.hasOne(type))
+                .sorted(Comparator.comparing(Class::getSimpleName))
+                .flatMap(type -> TypeTrial.example(type).flatMap(this::encoded).stream())
+                .filter(request -> request.matches("\\S+ \\{\\P{Cntrl}*}"))
+                .findFirst();
+    }
+
+    private Optional<String> encoded(Object request) {
+        try {
+            return Optional.of(new String(newest().formatOf(request).encode(request), StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException unwritable) {
+            return Optional.empty();
+        }
     }
 
     private RequestTable<?> newest() {

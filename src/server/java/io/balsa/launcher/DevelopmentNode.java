@@ -1,7 +1,6 @@
 package io.balsa.launcher;
 
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import io.balsa.config.ConfigWarnings;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
@@ -26,6 +25,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
@@ -59,11 +59,11 @@ final class DevelopmentNode {
         this(port, temporary, Map.of(), environment, ConfigWarnings::log);
     }
 
-    /** Does the same with the count of each set of shards, and hands over the warnings instead of logging them. */
+    /** Does the same with sets of shards by their names, and hands over the warnings instead of logging them. */
     DevelopmentNode(
             int port,
             boolean temporary,
-            Map<String, Integer> shards,
+            Map<String, DevelopmentSet> shards,
             Map<String, String> environment,
             Consumer<Problem> warnings) {
         this.port = port;
@@ -85,7 +85,7 @@ final class DevelopmentNode {
                 "raft.http.host",
                 HOST));
         temporaryFolder.ifPresent(folder -> settings.put("raft.data-dir", folder.toString()));
-        shards.forEach((set, count) -> settings.put(ConfigUtil.joinPath("raft", "shards", set, "count"), count));
+        shards.forEach((set, declared) -> settings.putAll(declared.settings(set)));
         this.config = NodeConfig.ofOptions(ConfigFactory.parseMap(settings, "--dev"), environment, warnings);
     }
 
@@ -133,9 +133,9 @@ final class DevelopmentNode {
      * Returns the behavior of the raft actor, with two additions: the first steps are printed when the node can be
      * used, and temporary data is deleted when the node has stopped.
      */
-    Behavior<RaftMessage> around(Behavior<RaftMessage> raft, Runnable printFirstSteps) {
+    Behavior<RaftMessage> around(Behavior<RaftMessage> raft, Behavior<Object> firstSteps) {
         return Behaviors.setup(context -> {
-            context.spawn(FirstSteps.whenUsable(printFirstSteps), "first-steps");
+            context.spawn(firstSteps, "first-steps", DispatcherSelector.blocking());
             temporaryFolder.ifPresent(folder -> CoordinatedShutdown.get(context.getSystem())
                     .addTask(
                             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),

@@ -67,9 +67,10 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--shards",
-            paramLabel = "SET=COUNT",
-            description = "With --dev: declares a set of shards, such as accounts=12.")
-    private Map<String, Integer> shards = new TreeMap<>();
+            paramLabel = "SET=COUNT[:CLASS]",
+            description = "With --dev: declares a set of shards: accounts=12 for keys and values, or"
+                    + " lots=6:auction.House for a state machine in lib/.")
+    private Map<String, DevelopmentSet> shards = new TreeMap<>();
 
     @Option(
             names = "--check",
@@ -99,7 +100,8 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     static CommandLine commandLine() {
-        CommandLine line = new CommandLine(new NodeCommand());
+        CommandLine line =
+                new CommandLine(new NodeCommand()).registerConverter(DevelopmentSet.class, DevelopmentSet::parse);
         CommandLine.IParameterExceptionHandler defaultHandler = line.getParameterExceptionHandler();
         return line.setParameterExceptionHandler(
                 (wrong, args) -> defaultHandler.handleParseException(UnknownOption.orElse(wrong, args), args));

@@ -11,6 +11,7 @@ import io.balsa.node.HttpProvider;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.shard.GroupServers;
+import io.balsa.shard.LocalShards;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.FolderRefusedException;
@@ -18,9 +19,9 @@ import io.balsa.threads.QueuedLogger;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
@@ -52,7 +53,7 @@ final class NodeStarter {
             NodeConfig config = NodeConfig.load(file, System.getenv(), ConfigWarnings::log);
             config.requireKeys();
             requireDataFolder(config, file);
-            return run(config, UnaryOperator.identity());
+            return run(config, (raft, shards) -> raft);
         });
     }
 
@@ -76,9 +77,16 @@ final class NodeStarter {
             Optional<String> refusal = node.refusal();
             refusal.ifPresent(errors);
             FirstSteps firstSteps = new FirstSteps(node.config(), !node.isTemporary(), HOME, System.getenv());
-            return refusal.isPresent()
-                    ? NodeExitCode.BAD_CONFIG
-                    : run(node.config(), raft -> node.around(raft, () -> out.accept(firstSteps.text())));
+            if (refusal.isPresent()) {
+                return NodeExitCode.BAD_CONFIG;
+            }
+            NodeExitCode ended =
+                    run(node.config(), (raft, shards) -> node.around(raft, firstSteps.printer(shards, out)));
+            if (ended == NodeExitCode.REFUSED) {
+                LOG.error(
+                        "With --dev, --shards SET=COUNT[:CLASS] sets raft.shards, and --temporary starts without this data");
+            }
+            return ended;
         });
     }
 
@@ -113,7 +121,8 @@ final class NodeStarter {
     /**
      * @param additions to the behavior of the raft actor
      */
-    private NodeExitCode run(NodeConfig config, UnaryOperator<Behavior<RaftMessage>> additions) {
+    private NodeExitCode run(
+            NodeConfig config, BiFunction<Behavior<RaftMessage>, LocalShards, Behavior<RaftMessage>> additions) {
         Settings settings = config.settings();
         System.setProperty(NAME_IN_LOG, settings.group() + "/" + settings.nodeId());
         try {
@@ -127,7 +136,8 @@ final class NodeStarter {
             Optional<HttpProvider.Prepared> http = config.http().enabled()
                     ? Optional.of(new HttpServerProvider().prepare(config, environment, machines.shards()))
                     : Optional.empty();
-            Behavior<RaftMessage> server = additions.apply(GroupServers.production(environment, machines.shards()));
+            Behavior<RaftMessage> server =
+                    additions.apply(GroupServers.production(environment, machines.shards()), machines.shards());
             return NodeRuntime.run(new Guardian.Setup(config, server, environment.view(), http));
         } catch (RemoteTransportException unreachable) {
             errors.accept("cannot listen at %s: %s. Is %s running already, or does another program use the port?"

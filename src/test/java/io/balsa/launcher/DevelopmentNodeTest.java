@@ -9,6 +9,8 @@ import io.balsa.config.Settings;
 import io.balsa.it.fixture.Ports;
 import io.balsa.model.NodeId;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -16,6 +18,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The configuration of {@code bin/node.sh --dev}, and what it says when a port is in use. */
 final class DevelopmentNodeTest {
@@ -82,6 +86,24 @@ final class DevelopmentNodeTest {
             assertThat(refusal(free, taken)).get().asString().matches(expected);
         }
         assertThat(refusal(free, taken)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lots=6:auction.Hose, 6, is not found. Write the whole name of the class",
+        "lots=6:java.lang.String, 6, is no state machine",
+        "lots=auction.House, 2, write accounts=12 or lots=6:auction.House",
+        "lots=6:, 2, is not COUNT or COUNT:CLASS"
+    })
+    void aWrongSetIsRefused(String set, int code, String problem) {
+        StringWriter errors = new StringWriter();
+
+        int ended = NodeCommand.commandLine()
+                .setErr(new PrintWriter(errors))
+                .execute("--dev", "--temporary", "--check", "--shards", set);
+
+        assertThat(errors.toString()).contains(problem);
+        assertThat(ended).isEqualTo(code);
     }
 
     private static Optional<String> refusal(int port, int http) {

@@ -3,15 +3,19 @@ package io.balsa.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.NodeConfig;
+import io.balsa.example.Wallets;
 import io.balsa.http.HttpServer;
 import io.balsa.model.NodeId;
+import io.balsa.shard.NodeShards;
 import io.balsa.trace.RaftEvent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +35,8 @@ final class FirstStepsTest {
             {ELECTED, new HttpServer.Started()}, {new HttpServer.Started(), ELECTED},
         }) {
             printed = 0;
-            BehaviorTestKit<Object> actor = BehaviorTestKit.create(FirstSteps.awaitingStart(() -> printed++));
+            BehaviorTestKit<Object> actor =
+                    BehaviorTestKit.create(FirstSteps.awaitingStart(() -> true, () -> printed++));
             actor.run(order[0]);
             actor.run(order[0]);
             assertThat(printed).isZero();
@@ -44,12 +49,50 @@ final class FirstStepsTest {
     }
 
     @Test
+    void waitForTheShards() {
+        AtomicBoolean usable = new AtomicBoolean();
+        BehaviorTestKit<Object> actor = BehaviorTestKit.create(FirstSteps.awaitingStart(usable::get, () -> printed++));
+        List.of(ELECTED, new HttpServer.Started(), ELECTED, FirstSteps.Check.SHARDS)
+                .forEach(actor::run);
+        assertThat(printed).isZero();
+        assertThat(actor.getAllEffects()).as("one check at a time").hasSize(2);
+
+        usable.set(true);
+        actor.run(FirstSteps.Check.SHARDS);
+
+        assertThat(printed).isEqualTo(1);
+    }
+
+    @Test
+    void nameEachSetWithCommandsThatUseIt() {
+        Map<String, DevelopmentSet> sets = Map.of(
+                "accounts",
+                DevelopmentSet.parse("12"),
+                "wallets",
+                DevelopmentSet.parse("4:" + Wallets.class.getName()));
+        NodeConfig config = new DevelopmentNode(7061, true, sets, Map.of(), warning -> {}).config();
+
+        String text = new FirstSteps(config, false, Path.of(""), Map.of())
+                .text(NodeStarter.machines(config).shards().declared());
+
+        assertThat(text.replace(" --endpoints 127.0.0.1:7061", "")).contains("""
+                The set accounts has 12 shards of keys and values:
+                  bin/client.sh --set accounts put greeting hello
+                  bin/client.sh --set accounts get greeting
+                  curl -X PUT --data-binary hello http://127.0.0.1:8061/sets/accounts/api/v1/kv/greeting
+                The set wallets has 4 shards of io.balsa.example.Wallets:
+                  bin/client.sh --set wallets send Deposit '{"cents":2,"wallet":"abb"}'
+                  bin/client.sh --set wallets query Balance '{"wallet":"abb"}'
+                """);
+    }
+
+    @Test
     void nameTheEndpointOnlyIfTheClientDoesNotFindIt() throws IOException {
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = node.getLocalPort();
             NodeConfig config = new DevelopmentNode(port, false, Map.of()).config();
             FirstSteps steps = new FirstSteps(config, true, home, Map.of());
-            assertThat(steps.text())
+            assertThat(steps.text(NodeShards.NONE))
                     .contains("  " + home + "/bin/client.sh --endpoints 127.0.0.1:" + port + " put greeting hello\n")
                     .contains("http://127.0.0.1:" + config.http().port() + "/api/v1/kv/greeting\n")
                     .contains(Path.of("data/dev-" + port + "/main").toAbsolutePath() + ", kept");
@@ -59,7 +102,7 @@ final class FirstStepsTest {
                     home.resolve("conf/cluster.conf"),
                     "raft { cluster-id = demo, peers.node-1 = \"%s\" }"
                             .formatted(config.settings().address()));
-            assertThat(steps.text()).contains("  " + home + "/bin/client.sh put greeting hello\n");
+            assertThat(steps.text(NodeShards.NONE)).contains("  " + home + "/bin/client.sh put greeting hello\n");
         }
     }
 
@@ -67,9 +110,10 @@ final class FirstStepsTest {
     void canBeTypedWhateverTheFolderIsCalled() {
         NodeConfig config = new DevelopmentNode(7061, true, Map.of()).config();
 
-        assertThat(new FirstSteps(config, false, Path.of("/a folder"), Map.of()).text())
+        assertThat(new FirstSteps(config, false, Path.of("/a folder"), Map.of()).text(NodeShards.NONE))
                 .contains("  '/a folder/bin/client.sh' --endpoints")
                 .contains(", deleted when the node stops");
-        assertThat(new FirstSteps(config, false, Path.of(""), Map.of()).text()).contains("  bin/client.sh --endpoints");
+        assertThat(new FirstSteps(config, false, Path.of(""), Map.of()).text(NodeShards.NONE))
+                .contains("  bin/client.sh --endpoints");
     }
 }

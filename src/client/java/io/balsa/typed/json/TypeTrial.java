@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.balsa.InternalApi;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +66,17 @@ public final class TypeTrial {
         trial.visitAlone(type, type.getRawClass().getSimpleName());
         return new Verdict(
                 List.copyOf(trial.forms), List.copyOf(trial.flaws), trial.checksEachValue && !trial.changesByIntent);
+    }
+
+    /** Makes up a value of a record, to show to a user; empty if its constructor accepts none. */
+    public static Optional<Object> example(Class<?> record) {
+        TypeFactory types = TypeFactory.defaultInstance();
+        try {
+            return Optional.of(
+                    new Samples(types, JavaType::isRecordType, Samples.Kind.LETTERS).of(types.constructType(record)));
+        } catch (Samples.NoSampleException | RuntimeException none) {
+            return Optional.empty();
+        }
     }
 
     /** A type is not tried once a flaw is known, which may be that of a part. */

@@ -185,6 +185,33 @@ final class DevelopmentNodeIT {
 
     @Test
     @Tag("long")
+    void aSetIsUsableWhenTheNodeIsReadyAndAWrongClassBindsNoFolder() throws Exception {
+        Process wrong = start("wrong", "--shards", "accounts=3:no.Such");
+        assertThat(wrong.waitFor(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(wrong.exitValue()).isEqualTo(6);
+        assertThat(folder.resolve("data")).doesNotExist();
+
+        for (String name : List.of("first", "second")) {
+            Process node = start(name, "--shards", "accounts=3");
+            String put = awaitCommands(name, node).get(0);
+
+            assertThat(put).endsWith(" --set accounts put greeting hello");
+            assertThat(Shell.run(Shell.archiveOf("client"), "sh", "-c", put).code())
+                    .isZero();
+            assertThat(said(name).substring(0, said(name).indexOf(" is ready")))
+                    .contains("accounts-0: ", "accounts-1: ", "accounts-2: ")
+                    .doesNotContain("shard-placement", "does not place");
+            assertThat(said(name).substring(said(name).indexOf(" is ready"))).doesNotContain("accounts-");
+            assertThat(stop(node)).isZero();
+        }
+
+        assertThat(start("without").waitFor(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
+        assertThat(said("without")).contains("declares no such set", "With --dev, --shards SET=COUNT[:CLASS]");
+    }
+
+    @Test
+    @Tag("long")
     void aPortInUseEndsWith6() throws Exception {
         try (ServerSocket other = new ServerSocket(ports.get(0), 1, InetAddress.getLoopbackAddress())) {
             Process node = start("node");
