@@ -25,6 +25,7 @@ import java.util.function.BinaryOperator;
  * @param alarms the names of its critical alarms
  * @param replaying true while it applies the entries of earlier terms, so that its sizes may be too small
  * @param obstacle why its move cannot go on without an operator, with the next step
+ * @param version of its main state machine; nodes before 1.3.0 do not send it
  */
 @InternalApi
 public record ShardReport(
@@ -43,7 +44,8 @@ public record ShardReport(
         long diskBytes,
         List<String> alarms,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> replaying,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> obstacle) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> obstacle,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> version) {
     public ShardReport {
         voters = List.copyOf(voters);
         silent = List.copyOf(silent);

@@ -17,6 +17,7 @@ import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.role.replica.Answers;
 import io.balsa.role.replica.Placement;
 import io.balsa.role.replica.QuotaPool;
@@ -243,7 +244,8 @@ final class ShardReplica implements Placement {
                 usage.onDisk().usedBytes(),
                 critical(alarms),
                 replaying ? Optional.of(true) : Optional.empty(),
-                obstacle);
+                obstacle,
+                Optional.of(node.committedConfiguration().decisions().version(Digests.MAIN)));
     }
 
     /** A stall counts as an alarm, unless one explains it. A learner may take long to read its snapshot. */

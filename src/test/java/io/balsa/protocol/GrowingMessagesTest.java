@@ -46,6 +46,7 @@ final class GrowingMessagesTest {
             "Hello.replica.shards.machines",
             "Hello.replica.shards.led.0.replaying",
             "Hello.replica.shards.led.0.obstacle",
+            "Hello.replica.shards.led.0.version",
             "AdminReply$ShardList.shards.0.voters",
             "AdminReply$ShardList.shards.0.obstacle",
             "Hello.standing",

@@ -57,7 +57,8 @@ public final class SampleMessages {
             7,
             List.of("alarm"),
             Optional.of(true),
-            Optional.of("obstacle"));
+            Optional.of("obstacle"),
+            Optional.of(2));
     private static final MachineCode CODE =
             new MachineCode(List.of("bank"), List.of(), List.of(new MachineCode.Schema("bank", 1, 2)));
     private static final Hello.DeclaredShards SHARDS = new Hello.DeclaredShards(

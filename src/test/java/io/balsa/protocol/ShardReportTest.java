@@ -44,6 +44,7 @@ final class ShardReportTest {
                 0,
                 List.of(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

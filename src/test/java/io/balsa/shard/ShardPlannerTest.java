@@ -73,6 +73,7 @@ final class ShardPlannerTest {
                         0,
                         List.of(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
     }
 

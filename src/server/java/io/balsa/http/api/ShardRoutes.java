@@ -10,6 +10,7 @@ import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.model.Scope;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.MoveShards;
+import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.shard.LocalShards;
 import io.balsa.shard.ShardMap;
@@ -53,7 +54,36 @@ public record ShardRoutes(Gateway main, LocalShards shards) {
                 shards.ceilings().entrySet().stream()
                         .map(one -> new Quota(one.getKey(), one.getValue()))
                         .toList());
+        json.put("reports", map.leaders().values().stream().map(Report::of).toList());
+        json.put("limits", limits(map));
         return CompletableFuture.completedFuture(Responses.json(json));
+    }
+
+    /** @param version null if the leader is too old to report it */
+    private record Report(
+            String group, long applied, boolean replaying, Integer version, long heapBytes, long diskBytes) {
+        static Report of(ShardReport leader) {
+            return new Report(
+                    leader.group(),
+                    leader.appliedIndex(),
+                    leader.replaying().isPresent(),
+                    leader.version().orElse(null),
+                    leader.usedBytes(),
+                    leader.diskBytes());
+        }
+    }
+
+    /** The quotas of a node, which all its groups share. */
+    private record Limit(String node, long heapBytes, long diskBytes) {}
+
+    private static List<Limit> limits(ShardMap map) {
+        return map.declared().entrySet().stream()
+                .filter(member -> !member.getValue().sets().isEmpty())
+                .map(member -> new Limit(
+                        member.getKey().name(),
+                        member.getValue().quotaBytes(),
+                        member.getValue().diskQuotaBytes()))
+                .toList();
     }
 
     private CompletionStage<HttpResponse> balance(RoutedRequest routed) {
