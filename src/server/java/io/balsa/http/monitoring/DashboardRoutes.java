@@ -45,6 +45,7 @@ public final class DashboardRoutes {
             "keys.mjs",
             "sessions.mjs",
             "shards.mjs",
+            "sets.mjs",
             "readers.mjs",
             "scopes.mjs",
             "text.mjs",

@@ -58,7 +58,7 @@ export class ListView {
       byId('scope').value = this.scope;
     }
     byId('map').hidden = !page?.shards;
-    redraw(byId('hosts'), page?.shards ? replicaMap(page, status?.nodes.map(({ id }) => id) ?? []) : [], drawReplicas);
+    redraw(byId('hosts'), page?.shards ? replicaMap(page, status?.nodes ?? []) : [], drawReplicas);
   }
 
   /**

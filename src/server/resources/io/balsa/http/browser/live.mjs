@@ -2,10 +2,12 @@
 
 import { termAt } from './log.mjs';
 import { isDenied } from './nodes.mjs';
+import { Growth, summary } from './sets.mjs';
 
 const STATUS_MS = 400;
 const LOG_MS = 800;
 const LOAD_MS = 2000;
+const SHARDS_MS = 1000;
 const DIRECTORY_MS = 5000;
 const MOST_LOCKS = 20;
 
@@ -112,7 +114,7 @@ export class Live {
   constructor(tape, nodes, told) {
     Object.assign(this, { tape, nodes, told, cluster: '', group: '', timeout: 1000, trouble: '' });
     Object.assign(this, { remembers: false, refused: false, answered: Date.now(), formatLevel: 0 });
-    Object.assign(this, { hasLocks: true, locksSeen: '[]' });
+    Object.assign(this, { hasLocks: true, locksSeen: '[]', growth: new Growth() });
     this.direct = new Map();
     this.places = new Map();
     this.clocks = new Map();
@@ -131,6 +133,7 @@ export class Live {
     this.every(LOG_MS, () => isShown() && this.logs());
     this.every(LOAD_MS, () => (isShown() ? this.load() : this.loads.clear()));
     this.every(LOAD_MS, () => isShown() && this.locks());
+    this.every(SHARDS_MS, () => isShown() && this.shards());
   }
 
   /** Returns for how many seconds no node has reported the status; 0 if one does. */
@@ -326,6 +329,16 @@ export class Live {
       }
     } catch (failure) {
       this.hasLocks = failure.status !== 501; // a program may run nodes without them
+    }
+  }
+
+  /** Reads the list of the shards, if the cluster has or had some. */
+  async shards() {
+    if (this.tape.head.status?.shards || this.tape.head.shards) {
+      const list = await this.nodes.ask('/api/v1/shards');
+      const t = Date.now();
+      const rates = this.growth.rates(list.reports ?? [], t);
+      this.tape.push({ event: 'shards', shards: list.shards.length ? summary(list, rates) : null, t });
     }
   }
 

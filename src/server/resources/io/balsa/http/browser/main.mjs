@@ -7,6 +7,7 @@ import { Live } from './live.mjs';
 import { drawLocks } from './locks.mjs';
 import { Nodes, isDenied } from './nodes.mjs';
 import { drawRing } from './ring.mjs';
+import { drawSets } from './sets.mjs';
 import { Strips } from './strips.mjs';
 import { NodeTable } from './table.mjs';
 import { Tape } from './tape.mjs';
@@ -104,7 +105,8 @@ function drawOverview(picture) {
   byId('ring').setAttribute('aria-label', `The nodes on a ring. ${byId('sentence').textContent}`);
   table.draw(picture, now);
   strips.draw(picture);
-  drawUsage(picture.status, present ? diagnosis.report?.versions : null);
+  drawUsage(picture.status, present ? diagnosis.report?.versions : null, picture.shards);
+  drawSets(picture.shards?.sets ?? []);
   drawLocks(picture.locks);
   byId('locks').toggleAttribute('data-stale', !picture.leader());
   say(byId('rates'), rates(picture));
@@ -115,6 +117,9 @@ function rates(picture) {
   const rate = picture.rate();
   const latency = picture.latency();
   const parts = [`Committed: ${rate === null ? '–' : number(rate)} entries/s`];
+  if (picture.shards) {
+    parts[0] += ` in ${picture.status.group}, ${picture.shards.rate} in the shards`;
+  }
   if (trace) {
     parts.push(`from append to commit: ${latency === null ? '–' : `${latency.toFixed(2)} ms`}`);
   } else {

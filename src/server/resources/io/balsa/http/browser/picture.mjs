@@ -1,7 +1,7 @@
 // The state of a cluster at one moment, and how each event changes it. Needs no browser, so Node.js can test it.
 //
 // Events have the names and the fields of trace.md, but `t` in milliseconds. A page that watches a live cluster adds
-// `status`, `log`, `locks` and `load`, which are answers of nodes.
+// `status`, `log`, `locks`, `load` and `shards`, which are answers of nodes.
 
 import { cut, grown, termAt } from './log.mjs';
 
@@ -37,6 +37,7 @@ export class Picture {
   pending = [];
   latencies = [];
   load = null;
+  shards = null;
   locks = NO_LOCKS;
   status = null;
 
@@ -360,6 +361,10 @@ const CHANGES = {
 
   load(picture, unused, { load }) {
     picture.load = load;
+  },
+
+  shards(picture, unused, { shards }) {
+    picture.shards = shards;
   },
 
   locks(picture, unused, { locks }) {

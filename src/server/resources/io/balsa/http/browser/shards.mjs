@@ -3,15 +3,18 @@
 import { el } from './dom.mjs';
 import { size } from './text.mjs';
 
+export const setOf = ({ group }) => group.replace(/-\d+$/, '');
+
 const names = (nodes) => nodes.join(', ');
 
 function note(page) {
   return page?.drained.length ? `Drained: ${names(page.drained)}.` : '';
 }
 
-function usage({ group, leader, usedBytes }, { quotas = [] }) {
+/** A shard has no quota of its own. It can grow into the room that is left on its nodes, as their other groups can. */
+function room({ group, leader, usedBytes }, { quotas = [] }) {
   const quota = quotas.find((one) => one.group === group);
-  return leader ? `${size(usedBytes)}${quota ? ` of ${size(quota.quotaBytes)}` : ''}` : '';
+  return leader && quota ? `${size(Math.max(0, quota.quotaBytes - usedBytes))}, shared` : '';
 }
 
 function drawLinks(group) {
@@ -19,29 +22,37 @@ function drawLinks(group) {
     [el('a', { href: `#/${list}?in=groups/${group}`, 'aria-label': `${list} of ${group}` }, list), ' ']);
 }
 
-function roleOn(node, { leader, nodes, wanted, missing }) {
+function roleOn(node, { leader, nodes, wanted, missing }, down) {
   if (leader === node) {
     return 'leads';
   }
   if (!nodes.includes(node)) {
     return wanted.includes(node) ? 'arrives' : '';
   }
-  return !leader || missing.includes(node) ? 'missing' : 'follows';
+  if (missing.includes(node) || (!leader && down.includes(node))) {
+    return 'missing';
+  }
+  return leader ? 'follows' : 'waits';
 }
 
-/** Returns a row for each node in each set, with the node's role in each shard of that set. */
+/**
+ * Returns a row for each node in each set, with the node's role in each shard of that set.
+ *
+ * @param members the nodes in the status of the cluster
+ */
 export function replicaMap({ shards }, members) {
-  const setOf = ({ group }) => group.replace(/-\d+$/, '');
-  const nodes = [...new Set([...members, ...shards.flatMap((shard) => [...shard.nodes, ...shard.wanted])])].sort();
+  const down = members.filter(({ reachable }) => !reachable).map(({ id }) => id);
+  const ids = members.map(({ id }) => id);
+  const nodes = [...new Set([...ids, ...shards.flatMap((shard) => [...shard.nodes, ...shard.wanted])])].sort();
   return [...new Set(shards.map(setOf))].flatMap((set) => nodes.map((node) =>
-    ({ set, node, roles: shards.filter((shard) => setOf(shard) === set).map((shard) => roleOn(node, shard)) })));
+    ({ set, node, roles: shards.filter((one) => setOf(one) === set).map((one) => roleOn(node, one, down)) })));
 }
 
 export function drawReplicas({ set, node, roles }) {
   const count = (...some) => roles.filter((role) => some.includes(role)).length;
   return el('li', {},
     el('span', {}, el('b', {}, node),
-      ` has ${count('leads', 'follows', 'missing')} of ${set}, leads ${count('leads')}`),
+      ` has ${count('leads', 'follows', 'waits', 'missing')} of ${set}, leads ${count('leads')}`),
     el('span', { class: 'replicas', 'aria-hidden': 'true' }, ...roles.map((role, i) =>
       el('span', { class: role, title: role && `${set}-${i}: ${role}` }, role && String(i)))));
 }
@@ -54,7 +65,8 @@ export const SHARDS = {
     { title: 'leader', of: ({ leader }) => leader ?? 'none' },
     { title: 'nodes', of: ({ nodes }) => names(nodes) },
     { title: 'missing', of: ({ missing }) => names(missing) },
-    { title: 'size and quota', of: usage },
+    { title: 'size', of: ({ leader, usedBytes }) => (leader ? size(usedBytes) : '') },
+    { title: 'room on its nodes', of: room },
     { title: 'move', of: ({ state, wanted }) => (state === 'settled' ? '' : `${state}: to ${names(wanted)}`) },
     { title: 'alarms', of: ({ alarms }) => names(alarms) },
     { title: 'lists', of: ({ group }) => group, draw: drawLinks },

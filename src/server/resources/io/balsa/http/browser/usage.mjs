@@ -21,17 +21,37 @@ function quota(name, { usedBytes, quotaBytes }) {
   return { name, part, text: `${size(usedBytes)} of ${size(quotaBytes)} (${Math.floor(part * 100)} %)` };
 }
 
-/** Returns the lines on the heap, the disk and the sessions. A line's `part` is how much of its quota is used. */
-export function quotas(status) {
+/** Adds the main group, which every node has, and returns the use of the node whose quota is fullest. */
+function fullest(ofShards = [], ofMain = 0) {
+  const part = ({ usedBytes, quotaBytes }) => (quotaBytes ? usedBytes / quotaBytes : 0);
+  return ofShards.map((use) => ({ ...use, usedBytes: use.usedBytes + ofMain }))
+    .sort((one, other) => part(other) - part(one) || other.usedBytes - one.usedBytes)[0];
+}
+
+/** Returns the line on a quota that all groups of a node share. */
+function shared(name, use) {
+  const line = quota(name, use);
+  return { ...line, text: `${use.isPartial ? 'at least ' : ''}${line.text} on ${use.node}, all groups` };
+}
+
+/**
+ * Returns the lines on the heap, the disk and the sessions. A line's `part` is how much of its quota is used.
+ *
+ * @param shards their summary, if the cluster has some
+ */
+export function quotas(status, shards) {
   const node = reporter(status);
   if (!node) {
     return [{ name: 'state', part: null, text: 'no node reports its size' }];
   }
   const store = node.store ?? status.nodes.find((other) => other.store)?.store;
+  const heap = fullest(shards?.heap, node.usedBytes);
+  const disk = fullest(shards?.disk, store?.usedBytes);
+  const ofMain = store ? quota('disk', store) : { name: 'disk', part: null, text: 'no state on disk' };
   return [
-    quota('heap', node),
-    store ? quota('disk', store) : { name: 'disk', part: null, text: 'no state on disk' },
-    { name: 'sessions', part: null, text: `${number(node.sessions)} open` },
+    heap ? shared('heap', heap) : quota('heap', node),
+    disk?.usedBytes ? shared('disk', disk) : ofMain,
+    { name: 'sessions', part: null, text: `${number(node.sessions)} open${shards ? ` in ${status.group}` : ''}` },
   ];
 }
 
@@ -65,11 +85,11 @@ function drawVersions([id, ...cells]) {
 /**
  * @param status of the cluster; null in a trace, and before the first answer
  */
-export function drawUsage(status, programs) {
+export function drawUsage(status, programs, shards) {
   byId('quota').hidden = !status;
   byId('versions').hidden = !status;
   if (status) {
-    redraw(byId('quotas'), quotas(status), drawQuota);
+    redraw(byId('quotas'), quotas(status, shards), drawQuota);
     redraw(byId('programs'), versions(status, programs), drawVersions);
     say(byId('level'), `The cluster writes format level ${status.formatLevel ?? 1}.`);
   }

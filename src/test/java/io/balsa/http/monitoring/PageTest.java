@@ -116,6 +116,7 @@ final class PageTest {
                             "--test",
                             "--test-reporter=tap",
                             "src/test/js/page.test.mjs",
+                            "src/test/js/shards.test.mjs",
                             "src/test/js/operator.test.mjs")
                     .redirectErrorStream(true)
                     .start();

@@ -8,6 +8,7 @@ import io.balsa.it.fixture.Browser;
 import io.balsa.it.fixture.Group;
 import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.typed.TypedClient;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +47,8 @@ final class DashboardShardsIT {
                             == 200);
             nodes.put(1, "/api/v1/kv/colour", "red");
             for (String[] view : new String[][] {
+                {"", "set-rows", "wallets48node-1: 48"},
+                {"", "quotas", "on node-1, all groups"},
                 {"locks", "rows", "door"},
                 {"keys", "rows", "colour"},
                 {"readers?in=groups/wallets-47", "rows", "report"},
@@ -57,6 +60,13 @@ final class DashboardShardsIT {
                 assertThat(browser.cutOff()).isEmpty();
             }
             browser.picture("48-shards");
+
+            Waiting.served(() -> TypedClient.ofSet(nodes.raft(1), "wallets").submit(new Wallets.Deposit("ann", 1)));
+            browser.go(nodes.url(1) + "/#/");
+            Waiting.await("the set has a size, a version and a rate", () -> browser.text("set-rows")
+                    .matches(".*: 48[1-9][0-9.]* (bytes|KiB)1[0-9]+"));
+            browser.go(nodes.url(1) + "/#/readers");
+            Waiting.await("the event has an age", () -> browser.text("rows").matches("report1[1-9][0-9]* s.*"));
         }
     }
 }
