@@ -93,7 +93,8 @@ export class Listing {
   async read(signal) {
     try {
       const page = await (this.scopes[0] ? this.askInTurn(signal) : this.ask('', this.cursors.at(-1), signal));
-      return { page: await this.subject.complete?.(page, this.nodes, signal) ?? page, readAt: Date.now(), failure: null };
+      const whole = await this.subject.complete?.(page, this.nodes, signal) ?? page;
+      return { page: whole, readAt: Date.now(), failure: null };
     } catch (failure) {
       return isDenied(failure) ? { failure, page: null } : { failure };
     }
