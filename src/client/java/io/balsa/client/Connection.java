@@ -50,9 +50,9 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * first answer, and later ones while it is in use.
      *
      * <p>The settings come from environment variables such as {@code RAFT_CLIENT_TIMEOUT}, or else from system
-     * properties such as {@code raft.client.timeout}. They never change the addresses or the cluster. If they describe a
-     * node ({@code raft.node-id}, {@code raft.data-dir} or {@code raft.discovery.address}), only {@code raft.client} is
-     * read, and not that node's {@code raft.tls}.
+     * properties such as {@code raft.client.timeout}. They never change the addresses or the cluster. If they describe
+     * a node ({@code raft.node-id}, {@code raft.data-dir} or {@code raft.discovery.address}), only {@code raft.client}
+     * is read, and not that node's {@code raft.tls}.
      *
      * @param nodes {@code host:port} of at least one node, as in {@code raft.peers}; or {@code http://host:port} or
      *     {@code https://host:port} of a load balancer, or of all nodes that the client may use

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * The settings that a program's client takes from outside the program. An environment variable overrides a system
  * property.
  *
- * <p>Neither chooses the cluster or its addresses. A program may have inherited the variables of a node, or have some of
- * its own that begin with {@code RAFT_}, and must still reach the nodes that it names.
+ * <p>Neither chooses the cluster or its addresses. A program may have inherited the variables of a node, or have some
+ * of its own that begin with {@code RAFT_}, and must still reach the nodes that it names.
  */
 @InternalApi
 public record ProcessSettings(Map<String, String> environment, Properties properties, Consumer<Problem> warnings) {

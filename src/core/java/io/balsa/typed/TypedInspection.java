@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** What the test kit and a development node must know of a typed machine, on the heap or on disk, beyond what its host knows. */
+/** What the test kit and a development node must know of a typed machine, beyond what its host knows. */
 @InternalApi
 public final class TypedInspection {
     private final Typed machine;

@@ -84,7 +84,7 @@ final class NodeStarter {
                     run(node.config(), (raft, shards) -> node.around(raft, firstSteps.printer(shards, out)));
             if (ended == NodeExitCode.REFUSED) {
                 LOG.error(
-                        "With --dev, --shards SET=COUNT[:CLASS] sets raft.shards, and --temporary starts without this data");
+                        "With --dev, --shards SET=COUNT[:CLASS] sets raft.shards, and --temporary has new data");
             }
             return ended;
         });
