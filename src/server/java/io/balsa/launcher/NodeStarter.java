@@ -83,8 +83,7 @@ final class NodeStarter {
             NodeExitCode ended =
                     run(node.config(), (raft, shards) -> node.around(raft, firstSteps.printer(shards, out)));
             if (ended == NodeExitCode.REFUSED) {
-                LOG.error(
-                        "With --dev, --shards SET=COUNT[:CLASS] sets raft.shards, and --temporary has new data");
+                LOG.error("With --dev, --shards SET=COUNT[:CLASS] sets raft.shards, and --temporary has new data");
             }
             return ended;
         });
