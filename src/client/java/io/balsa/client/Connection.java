@@ -49,15 +49,13 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * Opens a connection to whichever cluster these nodes belong to. The actor client learns the other members from the
      * first answer, and later ones while it is in use.
      *
-     * <p>The settings come from environment variables such as {@code RAFT_CLIENT_TIMEOUT}, or else from system
-     * properties such as {@code raft.client.timeout}. They never change the addresses or the cluster. If they describe
-     * a node ({@code raft.node-id}, {@code raft.data-dir} or {@code raft.discovery.address}), only {@code raft.client}
-     * is read, and not that node's {@code raft.tls}.
+     * <p>The settings of {@code raft.client} come from environment variables such as {@code RAFT_CLIENT_TIMEOUT}, or
+     * else from system properties such as {@code raft.client.timeout}. They never change the addresses, and an unusable
+     * value is ignored with a warning. For {@code raft.tls}, use {@link #open(Config)}.
      *
      * @param nodes {@code host:port} of at least one node, as in {@code raft.peers}; or {@code http://host:port} or
      *     {@code https://host:port} of a load balancer, or of all nodes that the client may use
      * @throws IllegalArgumentException when there is none, or an address has none of these forms
-     * @throws io.balsa.config.BadConfigException listing all invalid settings
      */
     public static Connection open(String... nodes) {
         JarVersions.requireEqual();

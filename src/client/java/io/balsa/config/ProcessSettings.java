@@ -9,6 +9,7 @@ import io.balsa.threads.Log;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,8 +23,9 @@ import java.util.stream.Stream;
  * The settings that a program's client takes from outside the program. An environment variable overrides a system
  * property.
  *
- * <p>Neither chooses the cluster or its addresses. A program may have inherited the variables of a node, or have some
- * of its own that begin with {@code RAFT_}, and must still reach the nodes that it names.
+ * <p>Only the keys of {@code raft.client} are read, without the endpoints. A program may have inherited the variables
+ * of a node, or have some of its own that begin with {@code RAFT_}, and must still reach the nodes that it names. For
+ * the same reason, an unusable value causes a warning and not an error.
  */
 @InternalApi
 public record ProcessSettings(Map<String, String> environment, Properties properties, Consumer<Problem> warnings) {
@@ -34,19 +36,12 @@ public record ProcessSettings(Map<String, String> environment, Properties proper
     /** The keys that only a client reads. */
     private static final List<String> OWN = defaultKeys()
             .filter(key -> key.startsWith(SECTION) && !key.equals(HttpClientSettings.ENDPOINTS))
+            .sorted()
             .toList();
 
-    /** The keys that a client has in common with a node. */
-    private static final List<String> SHARED = Stream.concat(
-                    defaultKeys().filter(key -> !key.startsWith(SECTION)),
-                    Stream.of(TLS + "enabled", TLS + "handshake-timeout", TLS + "max-handshakes", "raft.serializer"))
-            .toList();
-
-    /** Pekko's settings have no variables. */
-    private static final String RETURN_ADDRESS = "pekko.remote.artery.canonical.hostname";
-
-    /** With any of these, the shared keys describe a node: they have its certificate, and the limits of its cluster. */
-    private static final List<String> OF_A_NODE = List.of("raft.node-id", "raft.data-dir", "raft.discovery.address");
+    /** The keys with which a client on HTTP sets up TLS. A node has the same ones. */
+    private static final List<String> OF_TLS =
+            defaultKeys().filter(key -> key.startsWith(TLS)).toList();
 
     private static final List<String> TOKENS = List.of(SECTION + "token", SECTION + "token-file");
     private static final List<String> CERTIFICATES = List.of(TLS + "key-store", TLS + "certificate-file");
@@ -73,20 +68,13 @@ public record ProcessSettings(Map<String, String> environment, Properties proper
 
     /** Returns the configuration of a client for which the program has given only addresses. */
     public Config forAddresses() {
-        Config shared = read(SHARED).withFallback(properties(List.of(RETURN_ADDRESS)));
-        Config node = read(OF_A_NODE);
-        if (node.isEmpty()) {
-            return checked(read(OWN).withFallback(shared));
-        }
-        SHARED.stream()
-                .filter(key -> key.startsWith(TLS) && shared.hasPath(key))
+        variables(OF_TLS, environment).withFallback(properties(OF_TLS)).entrySet().stream()
                 .findFirst()
-                .ifPresent(key -> warnings.accept(Problem.at(
-                        shared.getValue(key).origin(),
-                        "is not used by Connection.open(address): raft.tls belongs to a node here, because "
-                                + node.entrySet().iterator().next().getKey()
-                                + " is set. To use it, call Connection.open(config)")));
-        return checked(read(OWN));
+                .ifPresent(setting -> warnings.accept(Problem.at(
+                        setting.getValue().origin(),
+                        "is not used by Connection.open(address), because it may belong to a node. To use it, put"
+                                + " raft.tls into the configuration of Connection.open(config)")));
+        return read(OWN);
     }
 
     /**
@@ -100,7 +88,7 @@ public record ProcessSettings(Map<String, String> environment, Properties proper
         List<String> missing = OWN.stream()
                 .filter(key -> !isSet(config, key) && !(hasCredentials && TOKENS.contains(key)))
                 .toList();
-        Config added = checked(read(missing));
+        Config added = read(missing);
         return added.isEmpty() ? config : added.withFallback(config);
     }
 
@@ -114,8 +102,37 @@ public record ProcessSettings(Map<String, String> environment, Properties proper
         }
     }
 
+    /** Returns the usable values of these keys, and warns of the others. */
     private Config read(List<String> keys) {
-        return variables(keys, environment).withFallback(properties(keys));
+        warnOfSpelling("environment variable ", environment.keySet(), ConfigReader::variable);
+        warnOfSpelling("the system property ", properties.stringPropertyNames(), UnaryOperator.identity());
+        return withUsable(withUsable(ConfigFactory.empty(), variables(keys, environment)), properties(keys));
+    }
+
+    /** Adds the values of a layer that the earlier ones leave out, one by one. */
+    private Config withUsable(Config earlier, Config layer) {
+        Config usable = earlier;
+        for (String key : OWN) {
+            if (layer.hasPath(key) && !earlier.hasPath(key)) {
+                Config tried = usable.withFallback(layer.withOnlyPath(key));
+                Optional<String> flaw = flaw(tried, key);
+                flaw.ifPresent(
+                        why -> warnings.accept(Problem.at(layer.getValue(key).origin(), "is ignored: " + why)));
+                usable = flaw.isEmpty() ? tried : usable;
+            }
+        }
+        return usable;
+    }
+
+    /** Returns why a client cannot use the value of a key, or why it probably does not mean what it says. */
+    private static Optional<String> flaw(Config settings, String key) {
+        try {
+            HttpClientSettings.of(List.of(), settings);
+        } catch (BadConfigException invalid) {
+            return Optional.of(invalid.problems().get(0).text());
+        }
+        return ValueType.missingUnit(settings.getValue(key), HttpClientSettings.DEFAULTS.getValue(key))
+                .map(why -> key + "  " + why);
     }
 
     private Config properties(List<String> keys) {
@@ -137,17 +154,6 @@ public record ProcessSettings(Map<String, String> environment, Properties proper
             }
         }
         return layer;
-    }
-
-    /** Warns of what will not do what was meant. The client reports invalid values when it reads them. */
-    private Config checked(Config given) {
-        given.entrySet().forEach(setting -> ConfigReader.find(HttpClientSettings.DEFAULTS, setting.getKey())
-                .flatMap(usual -> ValueType.missingUnit(setting.getValue(), usual))
-                .ifPresent(why ->
-                        warnings.accept(Problem.at(setting.getValue().origin(), setting.getKey() + "  " + why))));
-        warnOfSpelling("environment variable ", environment.keySet(), ConfigReader::variable);
-        warnOfSpelling("the system property ", properties.stringPropertyNames(), UnaryOperator.identity());
-        return given;
     }
 
     /** A similar name is no error, because it may be the program's own. */

@@ -32,7 +32,7 @@ final class ClientSystem implements Transport.Actors {
 
     @Override
     public Connection open(List<String> nodes, Config settings) {
-        return open(nodes, new Target("", ""), ClientConfig.checked(settings), true);
+        return open(nodes, new Target("", ""), settings, true);
     }
 
     @Override

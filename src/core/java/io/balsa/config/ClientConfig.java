@@ -130,20 +130,6 @@ public record ClientConfig(
         return settings;
     }
 
-    /**
-     * Adds the defaults to the settings of an actor client whose program has given only addresses.
-     *
-     * @throws BadConfigException naming every problem at once
-     */
-    public static Config checked(Config settings) {
-        ConfigReader configReader = ConfigFiles.reader(ConfigFiles.withDefaults(settings), "environment");
-        SettingsReader reader = new SettingsReader(configReader);
-        reader.client();
-        reader.checkTls();
-        configReader.throwIfInvalid();
-        return configReader.config();
-    }
-
     /** Returns {@code raft.tls.enabled}. */
     public boolean speaksTls() {
         return PekkoSettings.isTls(config);

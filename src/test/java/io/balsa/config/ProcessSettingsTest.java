@@ -1,7 +1,6 @@
 package io.balsa.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the client of a program takes from environment variables and system properties. */
@@ -26,35 +26,52 @@ final class ProcessSettingsTest {
 
     @Test
     void aVariableOverridesASystemPropertyForBothKindsOfClient() {
-        variables.putAll(Map.of("RAFT_CLIENT_TIMEOUT", "30s", "RAFT_TLS_ENABLED", "on"));
+        variables.put("RAFT_CLIENT_TIMEOUT", "30s");
         properties.putAll(Map.of("raft.client.timeout", "15s", "raft.client.max-in-flight", "3"));
 
-        Config actor = ClientConfig.checked(process.forAddresses());
+        Config actor = ClassPath.withDefaults(process.forAddresses());
 
         assertThat(List.of(http().client(), ClientConfig.settingsOf(actor))).allSatisfy(client -> {
             assertThat(client.timeout()).isEqualTo(Duration.ofSeconds(30));
             assertThat(client.maxInFlight()).isEqualTo(3);
         });
-        assertThat(PekkoSettings.isTls(actor)).isTrue();
         assertThat(warnings).isEmpty();
     }
 
-    @Test
-    void anInvalidValueIsReportedAsByTheCommandLine() {
-        variables.put("RAFT_CLIENT_TIMEOUT", "soon");
-        String expected = "environment variable RAFT_CLIENT_TIMEOUT";
+    /** Programs ran with such variables before they were read. */
+    @ParameterizedTest
+    @CsvSource({
+        "RAFT_CLIENT_TIMEOUT, soon, must be a duration",
+        "RAFT_CLIENT_TIMEOUT, '', must be a duration",
+        "RAFT_CLIENT_TIMEOUT, 30, has no unit",
+        "RAFT_CLIENT_MAX_IN_FLIGHT, 0, raft.client.max-in-flight",
+        "RAFT_CLIENT_TOKEN, two words, must be the token alone",
+        "RAFT_CLIENT_TOKEN_FILE, /absent/token, is not there"
+    })
+    void anUnusableValueIsIgnoredWithAWarning(String name, String value, String why) {
+        variables.putAll(Map.of(name, value, "RAFT_CLIENT_READ_FROM", "any"));
+        Config usable = ConfigFactory.parseString("raft.client.read-from = any");
 
-        assertThatThrownBy(() -> ClientConfig.of(variables)).hasMessageContainingAll(expected, "must be a duration");
-        assertThatThrownBy(this::http).hasMessageContainingAll(expected, "must be a duration");
-        variables.put("RAFT_TLS_ENABLED", "maybe");
-        assertThatThrownBy(() -> ClientConfig.checked(process.forAddresses()))
-                .isInstanceOf(BadConfigException.class)
-                .hasMessageContainingAll(expected, "must be a duration", "RAFT_TLS_ENABLED", "must be on or off");
+        assertThat(process.forAddresses()).isEqualTo(usable);
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains(name, "is ignored", why)
+                .doesNotContain("two words");
+        assertThat(process.complete(ConfigFactory.empty())).isEqualTo(usable);
     }
 
     @Test
-    void aMissingUnitAndAMisspeltNameAreWarnedOf() {
-        variables.putAll(Map.of("RAFT_CLIENT_TIMEOUT", "30", "RAFT_CLIENT_TOKN", "secret"));
+    void ofTwoTokensThatOfTheVariableIsUsed() {
+        variables.put("RAFT_CLIENT_TOKEN", "of-the-variable");
+        properties.put("raft.client.token-file", "pom.xml");
+
+        assertThat(http().credentials().token()).contains("of-the-variable");
+    }
+
+    @Test
+    void aMisspeltNameIsWarnedOf() {
+        variables.put("RAFT_CLIENT_TOKN", "secret");
         properties.put("raft.client.timout", "30s");
 
         process.forAddresses();
@@ -62,7 +79,6 @@ final class ProcessSettingsTest {
         assertThat(warnings)
                 .extracting(Problem::text)
                 .containsExactly(
-                        "raft.client.timeout  has no unit, so it is 30 milliseconds. Write 30 s or 30 ms",
                         "is not read. Did you mean RAFT_CLIENT_TOKEN?",
                         "is not read. Did you mean raft.client.timeout?");
     }
@@ -85,15 +101,17 @@ final class ProcessSettingsTest {
         assertThat(warnings).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"RAFT_NODE_ID", "RAFT_DATA_DIR", "RAFT_DISCOVERY_ADDRESS"})
-    void theCertificateOfANodeIsNotTheClients(String ofNode) {
-        variables.putAll(Map.of("RAFT_TLS_TRUST_STORE", "/absent/ca.crt", "RAFT_CLIENT_TIMEOUT", "30s"));
-        assertThatThrownBy(this::http).hasMessageContainingAll("RAFT_TLS_TRUST_STORE", "/absent/ca.crt");
+    /** A node that has its id in a file leaves no sign that these are its own. */
+    @Test
+    void theSettingsOfANodeAreNotTheClients() {
+        variables.putAll(Map.of(
+                "RAFT_TLS_ENABLED", "on",
+                "RAFT_TLS_TRUST_STORE", "/absent/ca.crt",
+                "RAFT_MAX_COMMAND_SIZE", "1 KiB",
+                "RAFT_SERIALIZER", "other"));
+        properties.put("pekko.remote.artery.canonical.hostname", "of-another-system");
 
-        variables.put(ofNode, "node-1");
-
-        assertThat(http().client().timeout()).isEqualTo(Duration.ofSeconds(30));
+        assertThat(process.forAddresses().entrySet()).isEmpty();
         assertThat(warnings).singleElement().asString().contains("RAFT_TLS_TRUST_STORE", "Connection.open(config)");
     }
 

@@ -84,7 +84,7 @@ final class ClientJarIT {
     private static void assertTimeouts(Path source, String jars, String address, String config) throws Exception {
         String java = ProcessHandle.current().info().command().orElseThrow();
         Shell.Result result = Shell.run(
-                Map.of("RAFT_CLIENT_TIMEOUT", "17s", "RAFT_NODE_ID", "node-1", "RAFT_TLS_ENABLED", "on"),
+                Map.of("RAFT_CLIENT_TIMEOUT", "17s", "RAFT_CLIENT_MAX_IN_FLIGHT", "", "RAFT_TLS_ENABLED", "on"),
                 java,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
