@@ -53,6 +53,11 @@ public final class LocalShards {
         return quotas.get(resource);
     }
 
+    /** Returns how many bytes of a quota the main group takes on this node. */
+    public long usedByMain(Resource resource) {
+        return quota(resource).usedByMain();
+    }
+
     public NodeShards declared() {
         return declared;
     }

@@ -59,6 +59,10 @@ final class NodeQuota implements QuotaPool {
         ledger.expect(expected, sizes.keySet());
     }
 
+    long usedByMain() {
+        return ledger.usedBy(node.group());
+    }
+
     void found(String group) {
         ledger.found(group);
     }

@@ -10,7 +10,6 @@ import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.model.Scope;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.MoveShards;
-import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.shard.LocalShards;
 import io.balsa.shard.ShardMap;
@@ -27,8 +26,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 @InternalApi
 public record ShardRoutes(Gateway main, LocalShards shards) {
     public List<Route> routes() {
+        SetSummaries sets = new SetSummaries(System::nanoTime);
         return List.of(
-                Route.get(Scope.CLUSTER, "/api/v1/shards", this::list).ignoringParameters(),
+                Route.get(Scope.CLUSTER, "/api/v1/shards", routed -> list(sets)).ignoringParameters(),
                 moving("/api/v1/shards/balance", this::balance),
                 moving("/api/v1/shards/drain", this::drain),
                 Route.post(Scope.CLUSTER, "/api/v1/shards/remove", this::remove)
@@ -44,7 +44,7 @@ public record ShardRoutes(Gateway main, LocalShards shards) {
     }
 
     /** This node answers by itself, because a dashboard asks each second. */
-    private CompletionStage<HttpResponse> list(RoutedRequest routed) {
+    private CompletionStage<HttpResponse> list(SetSummaries sets) {
         ShardMap map = shards.map();
         Map<String, Object> json =
                 Json.fields(ShardTable.of(map.list(0, map.sharding())).json());
@@ -54,36 +54,9 @@ public record ShardRoutes(Gateway main, LocalShards shards) {
                 shards.ceilings().entrySet().stream()
                         .map(one -> new Quota(one.getKey(), one.getValue()))
                         .toList());
-        json.put("reports", map.leaders().values().stream().map(Report::of).toList());
-        json.put("limits", limits(map));
+        json.put("sets", sets.of(map));
+        json.put("fullest", FullestNodes.of(map, shards::usedByMain));
         return CompletableFuture.completedFuture(Responses.json(json));
-    }
-
-    /** @param version null if the leader is too old to report it */
-    private record Report(
-            String group, long applied, boolean replaying, Integer version, long heapBytes, long diskBytes) {
-        static Report of(ShardReport leader) {
-            return new Report(
-                    leader.group(),
-                    leader.appliedIndex(),
-                    leader.replaying().isPresent(),
-                    leader.version().orElse(null),
-                    leader.usedBytes(),
-                    leader.diskBytes());
-        }
-    }
-
-    /** The quotas of a node, which all its groups share. */
-    private record Limit(String node, long heapBytes, long diskBytes) {}
-
-    private static List<Limit> limits(ShardMap map) {
-        return map.declared().entrySet().stream()
-                .filter(member -> !member.getValue().sets().isEmpty())
-                .map(member -> new Limit(
-                        member.getKey().name(),
-                        member.getValue().quotaBytes(),
-                        member.getValue().diskQuotaBytes()))
-                .toList();
     }
 
     private CompletionStage<HttpResponse> balance(RoutedRequest routed) {

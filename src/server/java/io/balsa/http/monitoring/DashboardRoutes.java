@@ -45,7 +45,6 @@ public final class DashboardRoutes {
             "keys.mjs",
             "sessions.mjs",
             "shards.mjs",
-            "sets.mjs",
             "readers.mjs",
             "scopes.mjs",
             "text.mjs",

@@ -64,3 +64,16 @@ export function redraw(parent, items, draw) {
   drawn.set(parent, now);
   arrange(parent, now.map(({ child }) => child));
 }
+
+/** Gives the table of a `tbody` its head. */
+export function drawTitles(body, titles) {
+  const head = body.parentNode.createTHead();
+  redraw(head.rows[0] ?? head.insertRow(), titles, (title) => el('th', { scope: 'col' }, title));
+}
+
+/** Draws a table from rows of texts. The first text of a row is its name. */
+export function drawTable(body, titles, rows, drawName = String) {
+  drawTitles(body, titles);
+  redraw(body, rows, ([name, ...cells]) => el('tr', {}, el('th', { scope: 'row' }, drawName(name)),
+    ...cells.map((text, i) => el('td', { 'data-label': titles[i + 1] }, text))));
+}

@@ -1,6 +1,6 @@
 // Draws the page of keys, locks or sessions that a listing has read.
 
-import { arrange, byId, el, redraw, say } from './dom.mjs';
+import { arrange, byId, drawTitles, el, redraw, say } from './dom.mjs';
 import { Listing } from './listing.mjs';
 import { choices, covered, nameOf } from './scopes.mjs';
 import { drawReplicas, replicaMap } from './shards.mjs';
@@ -68,7 +68,7 @@ export class ListView {
     const { listing } = this;
     listing.cover(covered(listing.subject, this.scope, picture.status));
     this.drawShards(picture.status);
-    redraw(byId('columns'), this.columns().map(({ title }) => title), (title) => el('th', { scope: 'col' }, title));
+    drawTitles(byId('rows'), this.columns().map(({ title }) => title));
     if (!obstacle) {
       listing.keepUp(Date.now());
     }

@@ -13,7 +13,7 @@ export const READ_MS = 8000;
 export class Listing {
   /**
    * @param subject what is listed: its `name`, the `path` and `parameters` of its route, the `role` that may read it,
-   *     whether the page `polls` it, and perhaps how to `complete` a page with further requests
+   *     and whether the page `polls` it
    * @param told is called when an answer has arrived
    */
   constructor(subject, nodes, told) {
@@ -93,8 +93,7 @@ export class Listing {
   async read(signal) {
     try {
       const page = await (this.scopes[0] ? this.askInTurn(signal) : this.ask('', this.cursors.at(-1), signal));
-      const whole = await this.subject.complete?.(page, this.nodes, signal) ?? page;
-      return { page: whole, readAt: Date.now(), failure: null };
+      return { page, readAt: Date.now(), failure: null };
     } catch (failure) {
       return isDenied(failure) ? { failure, page: null } : { failure };
     }

@@ -2,12 +2,10 @@
 
 import { termAt } from './log.mjs';
 import { isDenied } from './nodes.mjs';
-import { Growth, summary } from './sets.mjs';
 
 const STATUS_MS = 400;
 const LOG_MS = 800;
 const LOAD_MS = 2000;
-const SHARDS_MS = 1000;
 const DIRECTORY_MS = 5000;
 const MOST_LOCKS = 20;
 
@@ -114,7 +112,7 @@ export class Live {
   constructor(tape, nodes, told) {
     Object.assign(this, { tape, nodes, told, cluster: '', group: '', timeout: 1000, trouble: '' });
     Object.assign(this, { remembers: false, refused: false, answered: Date.now(), formatLevel: 0 });
-    Object.assign(this, { hasLocks: true, locksSeen: '[]', growth: new Growth() });
+    Object.assign(this, { hasLocks: true, locksSeen: '[]' });
     this.direct = new Map();
     this.places = new Map();
     this.clocks = new Map();
@@ -133,7 +131,7 @@ export class Live {
     this.every(LOG_MS, () => isShown() && this.logs());
     this.every(LOAD_MS, () => (isShown() ? this.load() : this.loads.clear()));
     this.every(LOAD_MS, () => isShown() && this.locks());
-    this.every(SHARDS_MS, () => isShown() && this.shards());
+    this.every(LOAD_MS, () => isShown() && this.shards());
   }
 
   /** Returns for how many seconds no node has reported the status; 0 if one does. */
@@ -332,13 +330,11 @@ export class Live {
     }
   }
 
-  /** Reads the list of the shards, if the cluster has or had some. */
+  /** Reads the sets, if the cluster has or had some. A node before 1.3.0 lists none. */
   async shards() {
     if (this.tape.head.status?.shards || this.tape.head.shards) {
-      const list = await this.nodes.ask('/api/v1/shards');
-      const t = Date.now();
-      const rates = this.growth.rates(list.reports ?? [], t);
-      this.tape.push({ event: 'shards', shards: list.shards.length ? summary(list, rates) : null, t });
+      const { sets, fullest } = await this.nodes.ask('/api/v1/shards');
+      this.tape.push({ event: 'shards', shards: sets?.length ? { sets, fullest } : null, t: Date.now() });
     }
   }
 

@@ -1,6 +1,6 @@
 // The locks, semaphores and elections that clients hold: the first ones on the overview, and the list of all.
 
-import { byId, el, redraw, stored } from './dom.mjs';
+import { byId, drawTable, stored } from './dom.mjs';
 import { pieces } from './text.mjs';
 import { number } from './words.mjs';
 
@@ -28,8 +28,7 @@ const TITLES = ['name', 'held by', 'fence', 'waiting'];
 export function drawLocks({ list, more }) {
   byId('locks').hidden = list.length === 0;
   byId('unlisted').hidden = !more;
-  redraw(byId('held'), list.map(texts), ([name, ...cells]) => el('tr', {}, el('th', { scope: 'row' }, stored(name)),
-    ...cells.map((text, i) => el('td', { 'data-label': TITLES[i + 1] }, text))));
+  drawTable(byId('held'), TITLES, list.map(texts), stored);
 }
 
 export const LOCKS = {

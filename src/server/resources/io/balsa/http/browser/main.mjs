@@ -7,7 +7,6 @@ import { Live } from './live.mjs';
 import { drawLocks } from './locks.mjs';
 import { Nodes, isDenied } from './nodes.mjs';
 import { drawRing } from './ring.mjs';
-import { drawSets } from './sets.mjs';
 import { Strips } from './strips.mjs';
 import { NodeTable } from './table.mjs';
 import { Tape } from './tape.mjs';
@@ -105,8 +104,7 @@ function drawOverview(picture) {
   byId('ring').setAttribute('aria-label', `The nodes on a ring. ${byId('sentence').textContent}`);
   table.draw(picture, now);
   strips.draw(picture);
-  drawUsage(picture.status, present ? diagnosis.report?.versions : null, picture.shards);
-  drawSets(picture.shards?.sets ?? []);
+  drawUsage(picture, present ? diagnosis.report?.versions : null);
   drawLocks(picture.locks);
   byId('locks').toggleAttribute('data-stale', !picture.leader());
   say(byId('rates'), rates(picture));
@@ -118,7 +116,7 @@ function rates(picture) {
   const latency = picture.latency();
   const parts = [`Committed: ${rate === null ? '–' : number(rate)} entries/s`];
   if (picture.shards) {
-    parts[0] += ` in ${picture.status.group}, ${picture.shards.rate} in the shards`;
+    parts[0] += ` in ${picture.status.group}`;
   }
   if (trace) {
     parts.push(`from append to commit: ${latency === null ? '–' : `${latency.toFixed(2)} ms`}`);

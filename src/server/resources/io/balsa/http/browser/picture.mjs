@@ -182,6 +182,11 @@ export class Picture {
   }
 }
 
+/** Stores an answer that has the name of its event. */
+function keep(picture, unused, event) {
+  picture[event.event] = event[event.event];
+}
+
 const CHANGES = {
   started(picture, server, { last, votedFor }) {
     const known = termAt(server.log, last.index) === last.term;
@@ -359,17 +364,9 @@ const CHANGES = {
     picture.server(of).refusal = refusal;
   },
 
-  load(picture, unused, { load }) {
-    picture.load = load;
-  },
-
-  shards(picture, unused, { shards }) {
-    picture.shards = shards;
-  },
-
-  locks(picture, unused, { locks }) {
-    picture.locks = locks;
-  },
+  load: keep,
+  shards: keep,
+  locks: keep,
 };
 
 function see(picture, server, node, asked) {

@@ -3,7 +3,7 @@
 import { el } from './dom.mjs';
 import { size } from './text.mjs';
 
-export const setOf = ({ group }) => group.replace(/-\d+$/, '');
+const setOf = ({ group }) => group.replace(/-\d+$/, '');
 
 const names = (nodes) => nodes.join(', ');
 

@@ -1,11 +1,11 @@
 // The table of nodes: shows the same as the ring, in figures.
 
-import { el, say } from './dom.mjs';
+import { drawTitles, el, say } from './dom.mjs';
 import { isBehind, letter, number, role as roleOf } from './words.mjs';
 
-const COLUMNS = ['role', 'behind', 'heard', 'term', 'vote', 'last', 'durable', 'commit', 'applied'];
-const TITLES = { heard: 'heard leader', durable: 'on disk' };
 const INDEXES = ['last', 'durable', 'commit', 'applied'];
+const COLUMNS = ['role', 'behind', 'heard', 'term', 'vote', ...INDEXES];
+const TITLES = { heard: 'heard leader', durable: 'on disk' };
 
 function row(id) {
   const cells = Object.fromEntries(COLUMNS.map((name) =>
@@ -26,6 +26,7 @@ function heard(server, silence) {
 export class NodeTable {
   constructor(body) {
     Object.assign(this, { body, rows: new Map() });
+    drawTitles(body, ['node', ...COLUMNS.map((name) => TITLES[name] ?? name)]);
   }
 
   draw(picture, now) {
@@ -46,9 +47,8 @@ export class NodeTable {
     badge.className = `badge ${down ? 'Stopped' : server.role}`;
     say(role, roleOf(server));
     const known = picture.isKnown(server) && !(down && picture.status); // a live node may have gone on unseen
-    say(cells.term, known ? number(server.term) : '–');
     say(cells.vote, known ? server.vote ?? '–' : '–');
-    INDEXES.forEach((name) => say(cells[name], known ? number(server[name]) : '–'));
+    ['term', ...INDEXES].forEach((name) => say(cells[name], known ? number(server[name]) : '–'));
     say(cells.behind, known ? number(behind) : '–');
     say(cells.heard, down ? '–' : heard(server, picture.silence(server, now)));
   }

@@ -1,6 +1,6 @@
-// The quota and the versions of a running cluster, from its status.
+// The quota, the versions and the sets of a running cluster.
 
-import { byId, el, redraw, say } from './dom.mjs';
+import { byId, drawTable, el, redraw, say } from './dom.mjs';
 import { size } from './text.mjs';
 import { number } from './words.mjs';
 
@@ -13,44 +13,25 @@ export function reporter(status) {
   return able.find(({ id }) => id === status.leader) ?? able.sort((one, other) => other.applied - one.applied)[0];
 }
 
-function quota(name, { usedBytes, quotaBytes }) {
-  if (quotaBytes === 0) {
-    return { name, part: null, text: `${size(usedBytes)}, no quota` };
-  }
-  const part = usedBytes / quotaBytes;
-  return { name, part, text: `${size(usedBytes)} of ${size(quotaBytes)} (${Math.floor(part * 100)} %)` };
+const stored = (bytes, partial) => (partial ? 'at least ' : '') + size(bytes);
+
+/** Only a quota that all groups share has a `node`. */
+function quota(name, { usedBytes, quotaBytes, node, partial }) {
+  const part = quotaBytes ? usedBytes / quotaBytes : null;
+  const limit = quotaBytes ? ` of ${size(quotaBytes)} (${Math.floor(part * 100)} %)` : ', no quota';
+  return { name, part, text: stored(usedBytes, partial) + limit + (node ? ` on ${node}, all groups` : '') };
 }
 
-/** Adds the main group, which every node has, and returns the use of the node whose quota is fullest. */
-function fullest(ofShards = [], ofMain = 0) {
-  const part = ({ usedBytes, quotaBytes }) => (quotaBytes ? usedBytes / quotaBytes : 0);
-  return ofShards.map((use) => ({ ...use, usedBytes: use.usedBytes + ofMain }))
-    .sort((one, other) => part(other) - part(one) || other.usedBytes - one.usedBytes)[0];
-}
-
-/** Returns the line on a quota that all groups of a node share. */
-function shared(name, use) {
-  const line = quota(name, use);
-  return { ...line, text: `${use.isPartial ? 'at least ' : ''}${line.text} on ${use.node}, all groups` };
-}
-
-/**
- * Returns the lines on the heap, the disk and the sessions. A line's `part` is how much of its quota is used.
- *
- * @param shards their summary, if the cluster has some
- */
+/** Returns the lines on the heap, the disk and the sessions. A line's `part` is how much of its quota is used. */
 export function quotas(status, shards) {
   const node = reporter(status);
   if (!node) {
     return [{ name: 'state', part: null, text: 'no node reports its size' }];
   }
-  const store = node.store ?? status.nodes.find((other) => other.store)?.store;
-  const heap = fullest(shards?.heap, node.usedBytes);
-  const disk = fullest(shards?.disk, store?.usedBytes);
-  const ofMain = store ? quota('disk', store) : { name: 'disk', part: null, text: 'no state on disk' };
+  const store = shards?.fullest.disk ?? node.store ?? status.nodes.find((other) => other.store)?.store;
   return [
-    heap ? shared('heap', heap) : quota('heap', node),
-    disk?.usedBytes ? shared('disk', disk) : ofMain,
+    quota('heap', shards?.fullest.heap ?? node),
+    store ? quota('disk', store) : { name: 'disk', part: null, text: 'no state on disk' },
     { name: 'sessions', part: null, text: `${number(node.sessions)} open${shards ? ` in ${status.group}` : ''}` },
   ];
 }
@@ -76,21 +57,22 @@ function drawQuota({ name, part, text }) {
   return el('div', {}, el('dt', {}, name), el('dd', {}, text, part === null ? null : el('meter', meter)));
 }
 
-function drawVersions([id, ...cells]) {
-  const titles = ['Balsa', 'format level', 'machines'];
-  return el('tr', {}, el('th', { scope: 'row' }, id),
-    ...cells.map((text, i) => el('td', { 'data-label': titles[i] }, text)));
+export function ofSet({ name, shards, leaderless, leaders, usedBytes, versions: all, writesPerSecond: rate }) {
+  const led = Object.entries(leaders).map(([node, count]) => `${node}: ${count}`);
+  return [name, number(shards), [...(leaderless ? [`${leaderless} without a leader`] : []), ...led].join(', '),
+    stored(usedBytes, leaderless), all.join(', ') || '–', rate === null ? '–' : number(rate)];
 }
 
-/**
- * @param status of the cluster; null in a trace, and before the first answer
- */
-export function drawUsage(status, programs, shards) {
+/** A picture has no status in a trace, and before the first answer. */
+export function drawUsage({ status, shards }, programs) {
+  byId('sets').hidden = !shards;
   byId('quota').hidden = !status;
   byId('versions').hidden = !status;
   if (status) {
     redraw(byId('quotas'), quotas(status, shards), drawQuota);
-    redraw(byId('programs'), versions(status, programs), drawVersions);
+    drawTable(byId('programs'), ['node', 'Balsa', 'format level', 'machines'], versions(status, programs));
+    drawTable(byId('set-rows'), ['set', 'shards', 'leaders', 'size', 'version', 'writes/s'],
+      shards?.sets.map(ofSet) ?? []);
     say(byId('level'), `The cluster writes format level ${status.formatLevel ?? 1}.`);
   }
 }

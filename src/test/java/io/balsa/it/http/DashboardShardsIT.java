@@ -11,6 +11,7 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.typed.TypedClient;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,12 +62,18 @@ final class DashboardShardsIT {
             }
             browser.picture("48-shards");
 
-            Waiting.served(() -> TypedClient.ofSet(nodes.raft(1), "wallets").submit(new Wallets.Deposit("ann", 1)));
+            TypedClient wallets = TypedClient.ofSet(nodes.raft(1), "wallets");
             browser.go(nodes.url(1) + "/#/");
-            Waiting.await("the set has a size, a version and a rate", () -> browser.text("set-rows")
-                    .matches(".*: 48[1-9][0-9.]* (bytes|KiB)1[0-9]+"));
+            Waiting.await("the set has a size, version 1 and some writes per second", () -> {
+                IntStream.range(0, 20)
+                        .mapToObj(i -> wallets.submit(new Wallets.Deposit("owner-" + i, 1)))
+                        .toList()
+                        .forEach(Waiting::join);
+                return browser.text("set-rows").matches(".*: 48[1-9][0-9.]* (bytes|KiB)1[1-9][0-9,]*");
+            });
             browser.go(nodes.url(1) + "/#/readers");
-            Waiting.await("the event has an age", () -> browser.text("rows").matches("report1[1-9][0-9]* s.*"));
+            Waiting.await("the reader is behind", () -> browser.text("rows")
+                    .matches("report[1-9][0-9,]*(at least [1-9]|unknown).*"));
         }
     }
 }
