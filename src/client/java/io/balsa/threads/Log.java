@@ -42,7 +42,7 @@ public record Log(Class<?> owner) {
     static Consumer<String> backend(String name, System.Logger.Level level, Throwable cause) {
         return hasSlf4j()
                 ? Slf4j.backend(name, level, cause)
-                : line -> System.getLogger(name).log(level, line, cause);
+                : line -> System.getLogger(name).log(level, line, LogText.escaped(cause));
     }
 
     private static String fill(String format, Object[] arguments) {
@@ -73,7 +73,7 @@ public record Log(Class<?> owner) {
 
         static Consumer<String> backend(String name, System.Logger.Level level, Throwable cause) {
             Map<String, String> context = MDC.getCopyOfContextMap();
-            return line -> withContext(context, () -> log(name, level, line, cause));
+            return line -> withContext(context, () -> log(name, level, line, LogText.escaped(cause)));
         }
 
         /** Runs a task with an MDC of SLF4J, which may be null. */

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * A line that waits in a {@link LogQueue}.
  *
  * @param audit whether it belongs to the audit log
- * @param text is complete, because the arguments of a line may change while it waits
+ * @param text is complete, because the arguments of a line may change while it waits, and is {@link LogText escaped}
  * @param hasCause whether it keeps an exception in memory
  * @param time when it was logged
  * @param thread the name of the thread that has logged it
@@ -24,6 +24,10 @@ public record LogLine(
 
     private static final int CHARACTERS_OF_A_CAUSE = 2_000;
     private static final Duration LATE = Duration.ofSeconds(1);
+
+    public LogLine {
+        text = LogText.escaped(text);
+    }
 
     /** Returns a line that this thread logs now. */
     public static LogLine of(String logger, String text, boolean hasCause, Consumer<String> backend) {

@@ -58,7 +58,8 @@ public final class QueuedLogger {
                         backend.getName(),
                         line.getMessage(),
                         thrown != null,
-                        text -> Log.Slf4j.withContext(context, () -> write(backend, level, marker, text, thrown))));
+                        text -> Log.Slf4j.withContext(
+                                context, () -> write(backend, level, marker, text, LogText.escaped(thrown)))));
     }
 
     private static void write(Logger backend, Level level, Marker marker, String text, Throwable cause) {

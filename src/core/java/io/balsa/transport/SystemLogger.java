@@ -3,7 +3,9 @@ package io.balsa.transport;
 import io.balsa.LowLevel;
 import io.balsa.threads.LogLine;
 import io.balsa.threads.LogQueue;
+import io.balsa.threads.LogText;
 import java.time.Instant;
+import java.util.Objects;
 import org.apache.pekko.actor.ActorContext;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.slf4j.Slf4jLogger;
@@ -36,8 +38,30 @@ public final class SystemLogger extends Slf4jLogger {
             String text = String.valueOf(event.message());
             String thread = event.thread().getName();
             Instant time = Instant.ofEpochMilli(event.timestamp());
-            LogQueue.shared().add(new LogLine(false, text, hasCause, time, thread, late -> receive.apply(event)));
+            LogQueue.shared()
+                    .add(new LogLine(false, text, hasCause, time, thread, late -> receive.apply(escaped(event))));
         }
+    }
+
+    /** Returns the event itself, with its time, thread and marker, unless it has a control character. */
+    private static Logging.LogEvent escaped(Logging.LogEvent event) {
+        Throwable cause = event instanceof Logging.LogEventWithCause failed ? failed.cause() : null;
+        Throwable escapedCause = LogText.escaped(cause);
+        String text = String.valueOf(event.message());
+        String escapedText = LogText.escaped(text);
+        if (text.equals(escapedText) && Objects.equals(cause, escapedCause)) {
+            return event;
+        }
+        String source = event.logSource();
+        Class<?> owner = event.logClass();
+        if (event instanceof Logging.Error) {
+            return new Logging.Error2(escapedCause, source, owner, escapedText, event.mdc());
+        } else if (event instanceof Logging.Warning) {
+            return new Logging.Warning4(source, owner, escapedText, event.mdc(), null, escapedCause);
+        }
+        return event instanceof Logging.Info
+                ? new Logging.Info2(source, owner, escapedText, event.mdc())
+                : new Logging.Debug2(source, owner, escapedText, event.mdc());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Election;
+import io.balsa.threads.LogText;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -65,7 +66,7 @@ final class RoleCandidacy {
         try {
             event.run();
         } catch (RuntimeException failure) {
-            LOG.warn("a listener for the leader of {} has failed", candidate.getRole(), failure);
+            LOG.warn("a listener for the leader of {} has failed", candidate.getRole(), LogText.escaped(failure));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.threads.LogText;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Map;
@@ -111,7 +112,7 @@ final class RoleEndpoints {
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException failure) {
-            LOG.warn("an endpoint of the role {} has failed to stop", role, failure.getCause());
+            LOG.warn("an endpoint of the role {} has failed to stop", role, LogText.escaped(failure.getCause()));
         }
     }
 }

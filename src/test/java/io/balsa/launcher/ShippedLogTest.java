@@ -36,6 +36,14 @@ final class ShippedLogTest {
     }
 
     @Test
+    void anExceptionOfAnyLibraryForgesNoLine() throws JoranException {
+        Exception quoting = new NumberFormatException("x\n12:00:00.000 WARN  forged \u001b[2J");
+
+        assertThat(written("com.shop.Shop", log -> log.warn("no price", quoting)))
+                .contains("java.lang.NumberFormatException: x\\n12:00:00.000 WARN  forged \\u001b[2J\n\tat ");
+    }
+
+    @Test
     void anExceptionOfPekkoIsNamedInOneLine() throws JoranException {
         String name = "org.apache.pekko.actor.OneForOneStrategy";
 
