@@ -127,9 +127,9 @@ final class RocksEngine implements Engine {
 
     /** Repeats a call until RocksDB takes it. */
     private void repeat(NativeCall<Boolean> call) throws StorageFullException {
-        CompactionWait wait = new CompactionWait(path);
+        CompactionWait wait = new CompactionWait(path, System::nanoTime);
         while (!change(call)) {
-            wait.pause(reserve());
+            wait.pause(reserve(), read(() -> BackgroundJobs.of(database)));
         }
     }
 
@@ -287,10 +287,10 @@ final class RocksEngine implements Engine {
             throw new IOException("its manifest names other tables than before");
         }
         database.enableAutoCompaction(List.of(database.getDefaultColumnFamily()));
-        CompactionWait wait = new CompactionWait(path);
+        CompactionWait wait = new CompactionWait(path, System::nanoTime);
         for (WriteBatch batch : unflushed.all()) {
             while (!writeUnlessStopped(batch)) {
-                wait.pause(0);
+                wait.pause(0, BackgroundJobs.of(database));
             }
         }
     }

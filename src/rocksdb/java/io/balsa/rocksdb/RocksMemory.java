@@ -25,6 +25,7 @@ final class RocksMemory {
             cache = new LRUCache(bytes, 4, false, 0.5);
             buffers = new WriteBufferManager(bytes, cache);
         }
+        BackgroundJobs.provideThreads(users);
         database.setTableFormatConfig(tables.setBlockCache(cache)).setWriteBufferManager(buffers);
     }
 

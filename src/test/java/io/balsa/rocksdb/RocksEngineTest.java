@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Env;
+import org.rocksdb.Priority;
 
 final class RocksEngineTest extends EngineContract {
     @TempDir
@@ -134,6 +136,9 @@ final class RocksEngineTest extends EngineContract {
                 busy.write(List.of(new Entry(new byte[1], new byte[1_500_000])).iterator());
 
                 assertThat(idle.stats().memoryBytes()).isGreaterThan(alone + 500_000);
+                assertThat(List.of(Priority.HIGH, Priority.LOW))
+                        .as("each has a thread for its flushes, and one for its compactions")
+                        .allMatch(pool -> Env.getDefault().getBackgroundThreads(pool) >= 2);
             }
             assertThat(idle.stats().memoryBytes()).isPositive();
         }
