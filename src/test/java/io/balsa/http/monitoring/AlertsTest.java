@@ -1,62 +1,24 @@
 package io.balsa.http.monitoring;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
-
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Prometheus itself checks the alerts and tries them on healthy and failing clusters. Skipped without its
- * {@code promtool}; with {@code -Dbalsa.promtool=required} it fails instead.
- */
+/** Prometheus itself checks the alerts and tries them on healthy and failing clusters. */
 @Tag("long")
 final class AlertsTest {
-    private static final int TIMEOUT_SECONDS = 300;
-
     @TempDir
     private Path folder;
 
     @Test
     void prometheusAcceptsTheAlerts() throws Exception {
-        promtool("check", "rules", "conf/monitoring/alerts.yml");
+        Promtool.run(folder, "check", "rules", "conf/monitoring/alerts.yml");
     }
 
     @Test
     void alertsFireOnlyWhenTheyShould() throws Exception {
-        promtool("test", "rules", "src/test/promtool/alerts.yml");
-        promtool("test", "rules", "src/test/promtool/long-outage.yml");
-    }
-
-    private void promtool(String what, String kind, String file) throws IOException, InterruptedException {
-        Path said = folder.resolve("said");
-        Process process = start(new ProcessBuilder("promtool", what, kind, file)
-                .redirectErrorStream(true)
-                .redirectOutput(said.toFile()));
-        try {
-            assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue())
-                    .as(Files.readString(said, StandardCharsets.UTF_8))
-                    .isZero();
-        } finally {
-            process.destroyForcibly();
-        }
-    }
-
-    private static Process start(ProcessBuilder builder) throws IOException {
-        try {
-            return builder.start();
-        } catch (IOException missing) {
-            if (System.getProperty("balsa.promtool", "").equals("required")) {
-                throw missing;
-            }
-            return abort("skipped, there is no promtool: " + missing.getMessage());
-        }
+        Promtool.run(folder, "test", "rules", "src/test/promtool/alerts.yml");
+        Promtool.run(folder, "test", "rules", "src/test/promtool/long-outage.yml");
     }
 }
