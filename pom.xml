@@ -81,6 +81,8 @@
     <archunit.version>1.4.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
+    <!-- Version 3 needs Jackson 3. -->
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jazzer.version>0.24.0</jazzer.version>
     <selenium.version>4.52.0</selenium.version>
 

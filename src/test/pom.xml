@@ -167,6 +167,19 @@
       <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Checks the answers of nodes against openapi.json. -->
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <version>${json-schema-validator.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-yaml</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Reads what nodes tell Prometheus. -->
     <dependency>
       <groupId>org.hawkular.agent</groupId>

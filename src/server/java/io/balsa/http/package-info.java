@@ -14,6 +14,7 @@
  * <p>To add a route: write a handler in the {@code *Routes} class of its subject, name it in {@code routes()} there
  * with the parameters, headers and body that it reads, and describe it in {@code openapi.json}. {@code RouteInputs}
  * refuses everything else. {@code OpenApiTest} and {@code HttpInputsIT} compare the routes with their description.
+ * {@code ApiDescription} says how to describe a route that a set has too.
  */
 @InternalApi
 package io.balsa.http;

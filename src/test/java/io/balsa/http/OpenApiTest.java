@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.Durations;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.access.HttpAddresses;
+import io.balsa.http.api.ApiDescription;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Route;
@@ -29,6 +30,11 @@ import org.junit.jupiter.api.Test;
 /** The OpenAPI description has every route of a node, and no others. */
 final class OpenApiTest {
     private final JsonNode description = description();
+    private final JsonNode withSets;
+
+    OpenApiTest() throws IOException {
+        withSets = new ObjectMapper().readTree(ApiDescription.served());
+    }
 
     @Test
     void theDescriptionAndTheRoutesAreTheSame() {
@@ -123,8 +129,7 @@ final class OpenApiTest {
     @Test
     void everyOperationHasANameOfItsOwn() {
         List<String> names = new ArrayList<>();
-        description
-                .get("paths")
+        withSets.get("paths")
                 .forEach(path -> path.forEach(
                         operation -> names.add(operation.path("operationId").asText())));
 
@@ -134,7 +139,7 @@ final class OpenApiTest {
 
     @Test
     void everyWordInBracesIsAParameter() {
-        description.get("paths").properties().forEach(path -> path.getValue().forEach(operation -> {
+        withSets.get("paths").properties().forEach(path -> path.getValue().forEach(operation -> {
             long inPath = operation.path("parameters").findValuesAsText("in").stream()
                     .filter("path"::equals)
                     .count();
@@ -146,8 +151,8 @@ final class OpenApiTest {
 
     @Test
     void everyReferenceLeadsSomewhere() {
-        assertThat(description.findValuesAsText("$ref")).hasSizeGreaterThan(20).allSatisfy(reference -> assertThat(
-                        description.at(reference.substring(1)).isMissingNode())
+        assertThat(withSets.findValuesAsText("$ref")).hasSizeGreaterThan(20).allSatisfy(reference -> assertThat(
+                        withSets.at(reference.substring(1)).isMissingNode())
                 .as(reference)
                 .isFalse());
     }

@@ -40,7 +40,6 @@ public final class ClusterRoutes {
 
     private final Gateway gateway;
     private final Config config;
-    private final byte[] description = Responses.resource("openapi.json");
 
     /**
      * @param config the whole configuration of this node
@@ -144,6 +143,6 @@ public final class ClusterRoutes {
 
     private CompletionStage<HttpResponse> describe(RoutedRequest routed) {
         return CompletableFuture.completedFuture(
-                Responses.bytes(Responses.OK, ContentTypes.APPLICATION_JSON, description));
+                Responses.bytes(Responses.OK, ContentTypes.APPLICATION_JSON, ApiDescription.served()));
     }
 }

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -202,6 +203,11 @@ final class SetToolsIT {
         List<String> bookmarks =
                 nodes.get(1, WALLETS + "/readers/report/events").json().findValuesAsText("bookmark");
         verb("--set wallets readers confirm report " + bookmarks.get(0));
+        assertThat(nodes.put(1, WALLETS + "/readers/report", "")
+                        .json()
+                        .path("confirmed")
+                        .asText())
+                .contains(",");
         assertThat(verb("--set wallets readers read report --after " + bookmarks.get(5))
                         .lines())
                 .hasSize(2);
@@ -219,6 +225,64 @@ final class SetToolsIT {
                     .extracting(Event::value)
                     .containsExactly(new Deposited("w0", 1, 6));
         }
+    }
+
+    /** A request that names a parameter twice is refused if its route has it, and before anything is done. */
+    @Test
+    void aSetHasTheDescribedRoutesAndParametersAndNoOthers() throws Exception {
+        JsonNode paths = nodes.get(1, "/api/v1/openapi.json").json().get("paths");
+        for (Map.Entry<String, JsonNode> path : paths.properties()) {
+            if (path.getKey().matches("/api/v1/(kv|commands|queries|locks|sessions|readers).*")) {
+                for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
+                    String request = method.getKey().toUpperCase(Locale.ROOT) + " /sets/accounts"
+                            + path.getKey().replaceAll("\\{[a-z]+}", "1");
+                    assertDescribed(
+                            request,
+                            method.getValue(),
+                            paths.path("/sets/{set}" + path.getKey()).path(method.getKey()));
+                }
+            }
+        }
+    }
+
+    private static void assertDescribed(String request, JsonNode ofGroup, JsonNode ofSet) {
+        int status = join(nodes.sendAsync(1, request + "?unheardOf=1", "")).status();
+        assertThat(status).as(request).isEqualTo(ofSet.isObject() ? 400 : 405);
+        for (String name : Stream.concat(queryOf(ofGroup), Stream.of("all")).toList()) {
+            String answer = join(nodes.sendAsync(1, request + "?" + name + "=1&" + name + "=2", ""))
+                    .text();
+            assertThat(answer.contains(name + " is given twice"))
+                    .as("%s takes %s: %s", request, name, answer)
+                    .isEqualTo(queryOf(ofSet).anyMatch(name::equals));
+        }
+    }
+
+    private static Stream<String> queryOf(JsonNode operation) {
+        return operation
+                .path("parameters")
+                .valueStream()
+                .filter(one -> one.get("in").asText().equals("query"))
+                .map(one -> one.get("name").asText());
+    }
+
+    @Test
+    void theAnswersOfASetFitAsItsParameters() throws Exception {
+        JsonNode document = nodes.get(1, "/api/v1/openapi.json").json();
+        String session =
+                nodes.post(1, KEYS + "/sessions", "").json().path("session").asText();
+
+        assertThat(session)
+                .matches(document.at("/components/schemas/sessionIdInSet/pattern")
+                        .asText());
+        assertThat(session + ":1")
+                .matches(document.at("/components/schemas/idempotencyKeyInSet/pattern")
+                        .asText());
+        assertThat(document.at("/paths/~1sets~1{set}~1api~1v1~1kv/get/parameters"))
+                .filteredOn(one -> one.get("name").asText().equals("after"))
+                .map(one -> one.at("/schema/type").asText())
+                .containsExactly("string");
+        assertThat(nodes.put(1, KEYS + "/sessions/" + session, "").status()).isEqualTo(200);
+        assertThat(nodes.delete(1, KEYS + "/sessions/" + session).status()).isEqualTo(200);
     }
 
     @ParameterizedTest

@@ -345,6 +345,7 @@ final class HttpInputsIT {
                         new Operation(method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
             }
         }
+        operations.removeIf(operation -> operation.template().startsWith("/sets/")); // SetToolsIT has sets
         return operations;
     }
 
