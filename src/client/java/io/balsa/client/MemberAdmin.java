@@ -2,6 +2,8 @@ package io.balsa.client;
 
 import io.balsa.InternalApi;
 import io.balsa.client.AdminFailure.Kind;
+import io.balsa.model.ShardSummary;
+import io.balsa.model.ShardSummary.Problem;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.threads.Waits;
@@ -100,9 +102,9 @@ public record MemberAdmin(GroupAccess group) {
                         shard -> wanted.renew().stream().anyMatch(shard::concerns),
                         shard -> renew(shard.access(), wanted.renew(), asked))
                 .handle((results, unlisted) -> unlisted == null
-                        ? results.failed().values().stream()
-                                .map(Throwable::getMessage)
-                                .toList()
+                        ? ShardSummary.of(results.failed().entrySet().stream()
+                                .map(shard -> new Problem(
+                                        shard.getKey(), shard.getValue().getMessage())))
                         : List.of(Waits.causeOf(unlisted).getMessage()))
                 .thenCompose(left -> commit(wanted)
                         .handle((answer, failure) -> renewed(answer, Waits.causeOf(failure), left, asked.get())));

@@ -48,11 +48,12 @@ record PlacementAlarms(ShardMap map, NodeShards own) {
     }
 
     private Stream<String> removed() {
+        String when = map.heard().containsAll(map.members().keySet()) ? "" : " when all nodes are back";
         return own.sets().stream()
                 .map(ShardSet::name)
                 .filter(map.sharding()::isRemoved)
-                .map(set ->
-                        "the set " + set + " was removed: delete it from raft.shards, and give a new set another name");
+                .map(set -> "the set " + set + " was removed: delete it from raft.shards" + when
+                        + ", and give a new set another name");
     }
 
     private Stream<String> sharedZones() {

@@ -2,6 +2,8 @@ package io.balsa.shard;
 
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
+import io.balsa.model.ShardSummary;
+import io.balsa.model.ShardSummary.Problem;
 import io.balsa.monitor.GroupCheck;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.ShardReport;
@@ -9,7 +11,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What shards add to the checks of {@link Health}. A node without shards gets no check.
@@ -55,23 +56,25 @@ public record ShardHealth(LocalShards shards, long maxLag) {
                         .flatMap(this::problems));
     }
 
-    private Stream<String> problems(GroupCheck check) {
+    private Stream<Problem> problems(GroupCheck check) {
         return switch (check) {
-            case LEADER -> shards.leaderless().stream().map(group -> group + " has no leader");
+            case LEADER -> shards.leaderless().stream().map(group -> Problem.of(group, "has no leader"));
             case MEMBER ->
                 shards.map().underplaced(shards.declared()).stream()
-                        .map(group -> group + " has too few replicas: " + PlacementAlarms.MORE_REPLICAS);
-            case ADMITTED, APPLIED -> behind().map(group -> "it has not caught up with the leader of " + group);
+                        .map(group -> Problem.of(group, "has too few replicas: " + PlacementAlarms.MORE_REPLICAS));
+            case ADMITTED, APPLIED ->
+                behind().map(group -> new Problem(group, "it has not caught up with the leader of " + group));
             case REPLICA, ALARMS, PROGRESS ->
                 reports().flatMap(report -> report.alarms().stream()
-                        .map(alarm -> report.group()
-                                + (alarm.equals(STALLED)
-                                        ? " applies no entries on " + report.node()
-                                        : " has the alarm " + alarm)));
+                        .map(alarm -> Problem.of(
+                                report.group(),
+                                alarm.equals(STALLED)
+                                        ? "applies no entries on " + report.node()
+                                        : "has the alarm " + alarm)));
             case STORAGE ->
                 shards.running().entrySet().stream()
                         .filter(own -> own.getValue().isFull())
-                        .map(own -> "the disk has no room for " + own.getKey());
+                        .map(own -> new Problem(own.getKey(), "the disk has no room for " + own.getKey()));
         };
     }
 
@@ -93,10 +96,10 @@ public record ShardHealth(LocalShards shards, long maxLag) {
                         .map(Map.Entry::getKey));
     }
 
-    private List<Health.Check> check(String name, String ifWell, Stream<String> problems) {
+    private List<Health.Check> check(String name, String ifWell, Stream<Problem> problems) {
         String found = shards.map().equals(ShardMap.EMPTY)
                 ? "it does not know its shards yet"
-                : problems.distinct().collect(Collectors.joining("; "));
+                : String.join("; ", ShardSummary.of(problems));
         return shards.declared().machines().isEmpty()
                 ? List.of()
                 : List.of(new Health.Check(name, found.isEmpty(), found.isEmpty() ? ifWell : found));

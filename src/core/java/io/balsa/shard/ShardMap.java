@@ -65,11 +65,23 @@ public record ShardMap(
                 names(shard.wanted().nodes()),
                 state,
                 report.map(leader -> leader.node().name()),
-                names(report.map(ShardReport::missing).orElse(List.of())),
+                names(report.map(ShardReport::missing).orElseGet(() -> unheard(shard))),
                 report.map(leader -> leader.usedBytes() + leader.diskBytes()).orElse(0L),
                 report.map(ShardReport::alarms).orElse(List.of()),
                 report.map(this::copies).map(ShardMap::names),
                 report.filter(leader -> leader.order().equals(shard.wanted())).flatMap(ShardReport::obstacle));
+    }
+
+    /** Without a leader no replica is known to be behind, but this node knows which ones it does not hear. */
+    private List<NodeId> unheard(ShardLayout.Shard shard) {
+        return Stream.of(
+                        shard.settled().nodes(),
+                        shard.former(),
+                        shard.moving() ? shard.wanted().nodes() : List.<NodeId>of())
+                .flatMap(List::stream)
+                .distinct()
+                .filter(node -> !heard.contains(node))
+                .toList();
     }
 
     private static List<String> names(List<NodeId> nodes) {

@@ -11,6 +11,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.MoveShards;
 import io.balsa.protocol.reply.AdminReply.ShardList;
+import io.balsa.show.ClusterView;
 import io.balsa.show.Covers;
 import io.balsa.show.ShardTable;
 import java.util.List;
@@ -109,10 +110,12 @@ final class ShardVerbs {
             ShardList found = await(shards.remove(new AdminQuestion.RemoveShards(name, withData, true)));
             client.print(ShardTable.ofRemoval(name, found));
             if (!dryRun) {
+                List<String> silent = client.cluster().view().nodes().values().stream()
+                        .filter(node -> node.status().isEmpty())
+                        .map(ClusterView.Node::id)
+                        .toList();
                 await(shards.remove(new AdminQuestion.RemoveShards(name, withData, false)));
-                client.output()
-                        .remark(name + " is removed. Now delete raft.shards." + name
-                                + " from the settings of all nodes");
+                client.output().remark(ShardTable.afterRemoval(name, silent));
             }
         }
     }

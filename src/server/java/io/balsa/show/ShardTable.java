@@ -1,11 +1,14 @@
 package io.balsa.show;
 
 import io.balsa.InternalApi;
+import io.balsa.model.ShardSummary;
+import io.balsa.model.ShardSummary.Problem;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ShardStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The answers of the verbs for shards. */
 @InternalApi
@@ -15,8 +18,11 @@ public final class ShardTable {
     private ShardTable() {}
 
     public static Answer of(AdminReply.ShardList list) {
+        long leaderless =
+                list.shards().stream().filter(shard -> shard.leader().isEmpty()).count();
         return of(
                 list.shards().size() + " shards, " + unsettled(list).size() + " to move"
+                        + (leaderless == 0 ? "" : ", " + leaderless + " without a leader")
                         + (list.drained().isEmpty() ? "" : ", drained: " + String.join(",", list.drained())),
                 list);
     }
@@ -30,6 +36,18 @@ public final class ShardTable {
                 "removing " + set + " deletes " + list.shards().size() + " shards with " + (isKnown ? "" : "at least ")
                         + bytes + " bytes of data",
                 list);
+    }
+
+    /**
+     * Returns the next step after a removal. A node that starts without the setting, and has not heard of the removal,
+     * exits or keeps its folders.
+     *
+     * @param silent the members that do not answer
+     */
+    public static String afterRemoval(String set, List<String> silent) {
+        return set + " is removed. "
+                + (silent.isEmpty() ? "" : "Keep its setting for now, and start " + String.join(", ", silent) + ". ")
+                + "When all nodes have deleted its folders, delete raft.shards." + set + " from their settings";
     }
 
     private static Answer of(String title, AdminReply.ShardList list) {
@@ -64,16 +82,17 @@ public final class ShardTable {
 
     /** Returns how far the moves are, and what holds them up. */
     public static String progress(AdminReply.ShardList list) {
-        StringBuilder line = new StringBuilder(unsettled(list).size() + " to move");
-        for (ShardStatus shard : unsettled(list)) {
-            if (shard.leader().isEmpty()) {
-                line.append("; ").append(shard.group()).append(" has no leader");
-            } else if (shard.state().equals(ShardStatus.MOVING)
-                    && !shard.missing().isEmpty()) {
-                line.append("; ").append(shard.group()).append(" waits for ").append(String.join(",", shard.missing()));
-            }
+        List<String> obstacles = ShardSummary.of(unsettled(list).stream().flatMap(ShardTable::holdUp));
+        return unsettled(list).size() + " to move" + (obstacles.isEmpty() ? "" : "; " + String.join("; ", obstacles));
+    }
+
+    private static Stream<Problem> holdUp(ShardStatus shard) {
+        if (shard.leader().isEmpty()) {
+            return Stream.of(Problem.of(shard.group(), "has no leader"));
         }
-        return line.toString();
+        return shard.state().equals(ShardStatus.MOVING) && !shard.missing().isEmpty()
+                ? Stream.of(Problem.of(shard.group(), "waits for " + String.join(",", shard.missing())))
+                : Stream.empty();
     }
 
     private static String move(ShardStatus shard) {

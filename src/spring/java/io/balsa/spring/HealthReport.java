@@ -4,6 +4,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.GroupAccess;
 import io.balsa.client.ShardVisitor;
+import io.balsa.model.ShardSummary;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -37,7 +38,7 @@ record HealthReport(boolean up, Map<String, Object> details) {
 
     private static List<String> problemsOfShards(BalsaClient client) {
         GroupAccess main = client.admin().administration().group();
-        return main
+        return ShardSummary.of(main
                 .answers()
                 .thenCompose(answers -> new ShardVisitor(main, answers).list())
                 .toCompletableFuture()
@@ -45,7 +46,6 @@ record HealthReport(boolean up, Map<String, Object> details) {
                 .shards()
                 .stream()
                 .filter(shard -> shard.leader().isEmpty())
-                .map(shard -> shard.group() + " has no leader")
-                .toList();
+                .map(shard -> ShardSummary.Problem.of(shard.group(), "has no leader")));
     }
 }

@@ -168,6 +168,14 @@ final class ShardPlannerTest {
     }
 
     @Test
+    void aShardWithoutALeaderMissesItsReplicasThatAreNotHeard() {
+        leaders.remove("accounts-0");
+        declared.keySet().retainAll(NODES.subList(0, 1));
+
+        assertThat(map().list(1, sharding).shards().get(0).missing()).containsExactly("n2", "n3");
+    }
+
+    @Test
     void aMoveWaitsForTheSizeOfItsShard() {
         leaders.remove("accounts-2");
 

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param wanted the same after its move
  * @param state {@link #SETTLED}, {@link #PLANNED} or {@link #MOVING}
  * @param leader empty if the node hears none; the following values are that leader's
- * @param missing the nodes that should vote, but are silent, have lost their folder, or still catch up
+ * @param missing the nodes that should vote, but are silent, have lost their folder, or still catch up. Without a
+ *     leader, those that the answering node does not hear
  * @param usedBytes the size of the state, on the heap and on disk together
  * @param alarms the names of the leader's critical alarms
  * @param voters the nodes whose votes count; nodes before 1.2.0 do not send them

@@ -5,22 +5,19 @@ import io.balsa.client.GroupAccess;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.ShardVisitor;
 import io.balsa.client.ShardVisitor.Shard;
+import io.balsa.model.ShardSummary;
 import io.balsa.show.ClusterView;
 import io.balsa.show.diagnosis.DiagnosisCollector.Questions;
 import io.balsa.show.diagnosis.Finding.Kind;
 import io.balsa.threads.Waits;
 import io.balsa.typed.Readers;
-import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,9 +29,6 @@ import java.util.stream.Stream;
 @InternalApi
 public record ClusterChecks(
         GroupAccess group, ReaderSource readers, Thresholds thresholds, LongSupplier clock, Executor blocking) {
-    private static final Set<Kind> UNREACHABLE =
-            EnumSet.of(Kind.NODE_DOWN, Kind.NO_ANSWER, Kind.CUT_OFF, Kind.WRONG_ENTRY);
-
     /** Lists the readers of a state machine. */
     @FunctionalInterface
     public interface ReaderSource {
@@ -44,8 +38,6 @@ public record ClusterChecks(
          */
         CompletionStage<Readers> list(Optional<Shard> shard, Optional<String> machine);
     }
-
-    private record Found(String shard, Finding finding) {}
 
     /**
      * Returns the findings of all groups. The stage does not fail.
@@ -71,24 +63,28 @@ public record ClusterChecks(
         return new ShardVisitor(group, view.answers())
                 .atOnce(any -> true, shard -> ofShard(shard, view))
                 .thenApply(results -> Stream.concat(
-                                merged(results.done().values().stream().flatMap(List::stream), main),
-                                results.failed().values().stream().map(ClusterChecks::notExamined))
+                                ShardFindings.merged(results.done(), main.findings()),
+                                results.failed().values().stream()
+                                        .limit(1)
+                                        .map(first -> notExamined(
+                                                List.copyOf(results.failed().keySet()), first)))
                         .toList())
-                .exceptionally(failure -> List.of(notExamined(Waits.causeOf(failure))));
+                .exceptionally(failure -> List.of(notExamined(List.of(), Waits.causeOf(failure))));
     }
 
-    private static Finding notExamined(Throwable cause) {
-        return Finding.of(Kind.NO_ANSWER, "shards", "they were not examined: " + cause.getMessage(), "try again");
+    private static Finding notExamined(List<String> shards, Throwable cause) {
+        String where = shards.isEmpty() ? "shards" : ShardSummary.names(shards);
+        String what = "they were not examined: " + cause.getMessage();
+        return new Finding(Kind.NO_ANSWER, where, Optional.empty(), what, "try again", shards);
     }
 
     /** A node that answers for the main group is known to listen, so no port is tried. */
-    private CompletionStage<List<Found>> ofShard(Shard shard, ClusterView main) {
+    private CompletionStage<List<Finding>> ofShard(Shard shard, ClusterView main) {
         NodeAdmin nodes = shard.access().nodes();
         Questions questions =
                 new Questions(nodes::status, nodes::condition, main.answers().byAddress()::containsKey);
         return examine(Optional.of(shard), questions, shard.addresses())
                 .thenApply(diagnosis -> Stream.concat(diagnosis.findings().stream(), tooFewReplicas(shard))
-                        .map(finding -> new Found(shard.group(), finding))
                         .toList());
     }
 
@@ -103,43 +99,5 @@ public record ClusterChecks(
                         "start the nodes that client.sh shard list names as missing;"
                                 + " if they are lost, add members and run client.sh shard drain on the lost ones;"
                                 + " if there are none, add members and run client.sh shard balance"));
-    }
-
-    /** Shards share a line if one next step helps them all. A command that names a shard keeps its own line. */
-    private static Stream<Finding> merged(Stream<Found> all, Diagnosis main) {
-        return all
-                .filter(one -> isNews(one.finding(), main))
-                .collect(Collectors.groupingBy(
-                        one -> one.finding().kind() + " " + one.finding().where() + " "
-                                + one.finding().next(),
-                        LinkedHashMap::new,
-                        Collectors.toList()))
-                .values()
-                .stream()
-                .map(ClusterChecks::once);
-    }
-
-    private static boolean isNews(Finding ofShard, Diagnosis main) {
-        return switch (ofShard.kind().scope()) {
-            case GROUP, SET -> true;
-            case CLUSTER -> false;
-            case NODE ->
-                main.findings().stream()
-                        .filter(known -> known.where().equals(ofShard.where()))
-                        .noneMatch(known -> known.kind() == ofShard.kind() || UNREACHABLE.contains(known.kind()));
-        };
-    }
-
-    private static Finding once(List<Found> alike) {
-        Finding first = alike.get(0).finding();
-        List<String> shards = alike.stream().map(Found::shard).distinct().toList();
-        boolean areEqual = alike.stream().allMatch(one -> one.finding().what().equals(first.what()));
-        return new Finding(
-                first.kind(),
-                (first.where().equals("cluster") ? "" : first.where() + " in ") + String.join(",", shards),
-                first.since(),
-                (areEqual ? "" : "in " + shards.get(0) + ", ") + first.what(),
-                first.next(),
-                shards);
     }
 }

@@ -80,7 +80,7 @@ final class MemberChecks {
                     there + " of " + voters + " voters answer, and " + needed + " are needed",
                     living.containsValue(SignOfLife.LISTENING)
                             ? SignOfLife.NEXT_STEP
-                            : "start those that are down; backup.md says what to do if they are lost"));
+                            : "start those that are down; " + recoveryPage() + " says what to do if they are lost"));
         } else if (!view.quorum() && view.leader().isPresent()) {
             findings.add(Finding.of(
                     Kind.NO_QUORUM,
@@ -91,6 +91,11 @@ final class MemberChecks {
         if (view.leader().isEmpty()) {
             findings.add(noLeader(there >= needed));
         }
+    }
+
+    /** The steps for a single group would empty folders that may be the only copies of shards. */
+    private String recoveryPage() {
+        return view.hasShards() || ShardSet.mayBeShard(view.group()) ? "shards-recovery.md" : "backup.md";
     }
 
     private Finding noLeader(boolean majority) {

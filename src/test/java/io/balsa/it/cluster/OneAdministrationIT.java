@@ -1,5 +1,6 @@
 package io.balsa.it.cluster;
 
+import io.balsa.kv.KeyValueMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -173,6 +174,30 @@ final class OneAdministrationIT {
         protected Handlers<Integer> handlers() {
             return newHandlers().onCommand(Hang.class, (state, command) -> Effect.persist(Waiting.join(RELEASED)));
         }
+    }
+
+    @Test
+    void theSurvivorOfAnOutageNamesTheMissingNodesAndThePageForShards() throws Exception {
+        String set = "raft.shards.accounts.";
+        nodes = Nodes.started(
+                folder, 3, Map.of(set + "count", 6, set + "state-machine", KeyValueMachine.class.getName()));
+        Waiting.await(
+                "all shards serve",
+                () -> nodes.raft(1).internals().shards().map().leaders().size() == 6);
+        nodes.crash(2);
+        nodes.crash(3);
+
+        Waiting.await(
+                "no shard has a leader", () -> nodes.get(1, "/health").text().contains("applies to 6 shards"));
+        Waiting.await(
+                "each shard misses both", () -> nodes.get(1, "/api/v1/shards").json().findValues("missing").stream()
+                        .allMatch(missing ->
+                                missing.size() == 2 && !missing.toString().contains("node-1")));
+        assertThat(nodes.get(1, "/api/v1/diagnosis").json().get("findings"))
+                .filteredOn(finding -> finding.get("kind").asText().equals("no-quorum"))
+                .allMatch(finding -> finding.get("next").asText().contains("shards-recovery.md"))
+                .map(finding -> finding.get("where").asText())
+                .containsExactlyInAnyOrder("cluster", "6 shards of accounts");
     }
 
     @Test

@@ -122,6 +122,7 @@ final class DiagnosisTest {
         statuses.put("a3", leaderless(statuses.get("a3")));
 
         assertThat(found()).containsExactly(Kind.NO_QUORUM, Kind.NO_LEADER, Kind.NODE_DOWN, Kind.NODE_DOWN);
+        assertThat(only(Kind.NO_QUORUM).next()).contains("backup.md");
     }
 
     @Test
@@ -216,6 +217,7 @@ final class DiagnosisTest {
         conditions.put("a2", condition("n2", "1.0", 90_000));
 
         assertThat(only(Kind.CLOCK_DRIFT).what()).isEqualTo("its clock is 90.0 s ahead of the others'");
+        assertThat(only(Kind.CLOCK_DRIFT).next()).contains("get their dates from the clocks");
         conditions.put("a2", condition("n2", "1.0", -900));
         assertThat(found()).isEmpty();
     }
