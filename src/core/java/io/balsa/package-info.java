@@ -174,7 +174,8 @@
  *   bin/node.sh runs a user's state machine     launcher.NodeMachines; show.machine.JsonClient sends it JSON
  *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
  *   keys are exported or imported               cli.bulk has the overview; cli.bulk.Export, cli.bulk.Import
- *   diagnose finds a problem                    show.diagnosis.Diagnosis
+ *   diagnose finds a problem                    show.diagnosis.Diagnosis; show.diagnosis.ShardFindings for many shards
+ *   a client's text is escaped for the log      threads.LogText
  *   a node is ready, or healthy                 monitor.Health, monitor.CatchUpCheck, http.monitoring.WriteCheck
  *   a pod stops, leaves or joins again          cli.AwaitStopVerb with cli.pod.StopRule and cli.pod.ShrinkRule;
  *                                               cli.AwaitVoteVerb; cli.pod.Pod asks Kubernetes
