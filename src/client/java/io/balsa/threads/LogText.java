@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Escapes the control characters of a log line and of its exception. Both may quote a client, whose text could otherwise
- * forge a line or control a terminal. This happens before the backend, so it holds with any configuration of the log.
+ * Escapes the control characters of a log line and of its exception. Both may quote a client, whose text could
+ * otherwise forge a line or control a terminal. This happens before the backend, so it holds with any configuration of
+ * the log.
  */
 @InternalApi
 public final class LogText {

@@ -90,15 +90,15 @@ final class HostChecks {
         clocks.forEach((id, timed) -> {
             long ahead = timed.ahead() - sorted.get((sorted.size() - 1) / 2);
             if (Math.abs(ahead) - timed.maxError() > thresholds.drift().toMillis()) {
-                findings.add(
-                        Finding.of(
-                                Kind.CLOCK_DRIFT,
-                                id,
-                                "its clock is %s s %s the others'"
-                                        .formatted(
-                                                String.format(Locale.ROOT, "%.1f", Math.abs(ahead) / 1000.0),
-                                                ahead > 0 ? "ahead of" : "behind"),
-                                "set it by NTP (chronyc tracking); state machines get their dates from the clocks of the voters"));
+                findings.add(Finding.of(
+                        Kind.CLOCK_DRIFT,
+                        id,
+                        "its clock is %s s %s the others'"
+                                .formatted(
+                                        String.format(Locale.ROOT, "%.1f", Math.abs(ahead) / 1000.0),
+                                        ahead > 0 ? "ahead of" : "behind"),
+                        "set it by NTP (chronyc tracking);"
+                                + " state machines get their dates from the clocks of the voters"));
             }
         });
     }

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the tool of Prometheus. Without it a test is skipped; with {@code -Dbalsa.promtool=required} it fails instead. */
+/** Runs the tool of Prometheus. Without it a test is skipped, or fails with {@code -Dbalsa.promtool=required}. */
 final class Promtool {
     private static final int TIMEOUT_SECONDS = 300;
 

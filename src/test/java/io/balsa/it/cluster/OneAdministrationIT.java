@@ -1,6 +1,5 @@
 package io.balsa.it.cluster;
 
-import io.balsa.kv.KeyValueMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +13,7 @@ import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Orders;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.typed.Command;
 import io.balsa.typed.Effect;
