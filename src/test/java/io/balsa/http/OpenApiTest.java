@@ -137,6 +137,15 @@ final class OpenApiTest {
         assertThat(description.get("servers")).isNotEmpty();
     }
 
+    /** A generated client would prefer such a server to the host that its user has configured. */
+    @Test
+    void noOperationOfASetHasAServerOfItsOwn() {
+        assertThat(withSets.get("paths").properties())
+                .filteredOn(path -> path.getKey().startsWith("/sets/"))
+                .isNotEmpty()
+                .allMatch(path -> path.getValue().findValues("servers").isEmpty());
+    }
+
     @Test
     void everyWordInBracesIsAParameter() {
         withSets.get("paths").properties().forEach(path -> path.getValue().forEach(operation -> {

@@ -67,7 +67,6 @@ public final class ApiDescription {
     private ObjectNode ofSet(JsonNode operation) {
         ObjectNode copy = adapt(operation.deepCopy());
         copy.put("operationId", operation.get("operationId").asText() + SUFFIX).remove("x-scope");
-        copy.putArray("servers").addObject().put("url", "/");
         copy.withArrayProperty("parameters").insert(0, document.at("/components/parameters/set"));
         for (String status : List.of("404", "503")) {
             copy.withObjectProperty("responses").putObject(status).put(REFERENCE, "#/components/responses/problem");
