@@ -7,6 +7,7 @@ import io.balsa.threads.LogText;
 import java.time.Instant;
 import java.util.Objects;
 import org.apache.pekko.actor.ActorContext;
+import org.apache.pekko.event.LogMarker;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.slf4j.Slf4jLogger;
 import scala.PartialFunction;
@@ -43,7 +44,7 @@ public final class SystemLogger extends Slf4jLogger {
         }
     }
 
-    /** Returns the event itself, with its time, thread and marker, unless it has a control character. */
+    /** Returns the event itself, with its time and thread, unless it has a control character. */
     private static Logging.LogEvent escaped(Logging.LogEvent event) {
         Throwable cause = event instanceof Logging.LogEventWithCause failed ? failed.cause() : null;
         Throwable escapedCause = LogText.escaped(cause);
@@ -54,14 +55,15 @@ public final class SystemLogger extends Slf4jLogger {
         }
         String source = event.logSource();
         Class<?> owner = event.logClass();
+        LogMarker marker = event instanceof Logging.LogEventWithMarker marked ? marked.marker() : null;
         if (event instanceof Logging.Error) {
-            return new Logging.Error2(escapedCause, source, owner, escapedText, event.mdc());
+            return new Logging.Error3(escapedCause, source, owner, escapedText, event.mdc(), marker);
         } else if (event instanceof Logging.Warning) {
-            return new Logging.Warning4(source, owner, escapedText, event.mdc(), null, escapedCause);
+            return new Logging.Warning4(source, owner, escapedText, event.mdc(), marker, escapedCause);
         }
         return event instanceof Logging.Info
-                ? new Logging.Info2(source, owner, escapedText, event.mdc())
-                : new Logging.Debug2(source, owner, escapedText, event.mdc());
+                ? new Logging.Info3(source, owner, escapedText, event.mdc(), marker)
+                : new Logging.Debug3(source, owner, escapedText, event.mdc(), marker);
     }
 
     /**

@@ -2,22 +2,27 @@ package io.balsa.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.event.LogMarker;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
+import org.apache.pekko.event.MarkerLoggingAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 
 /** A client's text reaches no backend with a control character, whichever logger of Balsa it passes. */
 final class LogTextTest {
@@ -37,6 +42,7 @@ final class LogTextTest {
         };
         appender.start();
         backend.setAdditive(false);
+        backend.setLevel(Level.INFO);
         backend.addAppender(appender);
     }
 
@@ -61,8 +67,7 @@ final class LogTextTest {
 
     @Test
     void theLoggerOfPekkoEscapes() throws InterruptedException {
-        ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString(
-                "pekko { use-slf4j = off, loglevel = WARNING, loggers = [io.balsa.transport.SystemLogger] }"));
+        ActorTestKit kit = withSystemLogger();
         try {
             LoggingAdapter log = Logging.getLogger(kit.system().classicSystem(), LogTextTest.class);
             log.error(failure(), "of {}", FORGED);
@@ -72,6 +77,34 @@ final class LogTextTest {
         } finally {
             kit.shutdownTestKit();
         }
+    }
+
+    /** An operator's filter finds Pekko's lines about security by their marker. */
+    @Test
+    void anEscapedLineOfPekkoKeepsItsMarker() throws InterruptedException {
+        ActorTestKit kit = withSystemLogger();
+        try {
+            MarkerLoggingAdapter log =
+                    new MarkerLoggingAdapter(kit.system().classicSystem().eventStream(), "test", LogTextTest.class);
+            LogMarker security = LogMarker.create("SECURITY");
+            log.error(security, FORGED);
+            log.warning(security, FORGED);
+            log.info(security, FORGED);
+
+            for (Level level : List.of(Level.ERROR, Level.WARN, Level.INFO)) {
+                ILoggingEvent event = events.poll(1, TimeUnit.MINUTES);
+                assertThat(event.getLevel()).isEqualTo(level);
+                assertThat(event.getFormattedMessage()).isEqualTo(ESCAPED);
+                assertThat(event.getMarkerList()).map(Marker::getName).containsExactly("SECURITY");
+            }
+        } finally {
+            kit.shutdownTestKit();
+        }
+    }
+
+    private static ActorTestKit withSystemLogger() {
+        return ActorTestKit.create(ConfigFactory.parseString(
+                "pekko { use-slf4j = off, loglevel = INFO, loggers = [io.balsa.transport.SystemLogger] }"));
     }
 
     @Test
