@@ -59,7 +59,7 @@ final class ReplicaVerbs {
                             + ReplicaAnswers.notCompared(own)
                                     .map(others -> "; " + others)
                                     .orElse("")));
-            result.unverified().forEach(failure -> client.output().remark(failure.getMessage()));
+            ReplicaAnswers.unverified(result).forEach(client.output()::remark);
             requireSound(result);
         }
 

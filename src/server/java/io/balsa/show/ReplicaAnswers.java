@@ -3,6 +3,7 @@ package io.balsa.show;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
 import io.balsa.client.Verification;
+import io.balsa.model.ShardSummary;
 import io.balsa.protocol.reply.Digests;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -122,6 +123,13 @@ public final class ReplicaAnswers {
                 .map(member -> member.getKey() + " (" + member.getValue() + ")")
                 .reduce((first, next) -> first + ", " + next)
                 .map(members -> "not compared: " + members);
+    }
+
+    /** Returns why shards could not be compared, with one line for many that have the same reason. */
+    public static List<String> unverified(Verification result) {
+        return ShardSummary.of(result.unverified().stream()
+                .map(Throwable::getMessage)
+                .map(message -> new ShardSummary.Problem(message.split(":", 2)[0], message)));
     }
 
     private static Map<String, String> omitted(Verification result) {
