@@ -203,11 +203,8 @@ final class SetToolsIT {
         List<String> bookmarks =
                 nodes.get(1, WALLETS + "/readers/report/events").json().findValuesAsText("bookmark");
         verb("--set wallets readers confirm report " + bookmarks.get(0));
-        assertThat(nodes.put(1, WALLETS + "/readers/report", "")
-                        .json()
-                        .path("confirmed")
-                        .asText())
-                .contains(",");
+        JsonNode reader = nodes.put(1, WALLETS + "/readers/report", "").json();
+        assertThat(reader.path("confirmed").asText()).contains(",");
         assertThat(verb("--set wallets readers read report --after " + bookmarks.get(5))
                         .lines())
                 .hasSize(2);
@@ -233,14 +230,11 @@ final class SetToolsIT {
         JsonNode paths = nodes.get(1, "/api/v1/openapi.json").json().get("paths");
         for (Map.Entry<String, JsonNode> path : paths.properties()) {
             if (path.getKey().matches("/api/v1/(kv|commands|queries|locks|sessions|readers).*")) {
-                for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
-                    String request = method.getKey().toUpperCase(Locale.ROOT) + " /sets/accounts"
-                            + path.getKey().replaceAll("\\{[a-z]+}", "1");
-                    assertDescribed(
-                            request,
-                            method.getValue(),
-                            paths.path("/sets/{set}" + path.getKey()).path(method.getKey()));
-                }
+                JsonNode ofSet = paths.path("/sets/{set}" + path.getKey());
+                String target = " /sets/accounts" + path.getKey().replaceAll("\\{[a-z]+}", "1");
+                path.getValue()
+                        .forEachEntry((method, ofGroup) ->
+                                assertDescribed(method.toUpperCase(Locale.ROOT) + target, ofGroup, ofSet.path(method)));
             }
         }
     }
