@@ -13,7 +13,11 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.Collection;
+import java.util.Date;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,6 +28,7 @@ import java.util.stream.Stream;
 @InternalApi
 public final class UnreadableRequest {
     private static final String WHOLE = "a whole number";
+    private static final String TIME = "a time with an offset, such as \"2030-01-31T12:00:00Z\"";
 
     private static final Map<Class<?>, String> FORMS = Map.ofEntries(
             Map.entry(String.class, "a text"),
@@ -37,7 +42,11 @@ public final class UnreadableRequest {
             Map.entry(double.class, "a number"),
             Map.entry(byte[].class, "a text in base64"),
             Map.entry(Duration.class, "a duration such as \"PT30S\", or a number of seconds"),
-            Map.entry(Instant.class, "a time such as \"2030-01-31T12:00:00Z\""),
+            Map.entry(Instant.class, TIME),
+            Map.entry(OffsetDateTime.class, TIME),
+            Map.entry(Date.class, TIME),
+            Map.entry(ZonedDateTime.class, TIME + ", which a known zone may follow, such as [Europe/London]"),
+            Map.entry(LocalDateTime.class, "a time without an offset or Z, such as \"2030-01-31T12:00:00\""),
             Map.entry(LocalDate.class, "a date such as \"2030-01-31\""),
             Map.entry(UUID.class, "a UUID as a text"));
 
@@ -54,8 +63,15 @@ public final class UnreadableRequest {
                 : Optional.empty();
     }
 
+    /** Returns the reason if it is a name that replicas refuse; see {@link NameLookup#LISTED}. */
+    public static Optional<String> unlistedName(IOException failure) {
+        return failure instanceof FieldRefusal ? reason(failure) : Optional.empty();
+    }
+
     private static Optional<String> rule(JsonMappingException failure) {
-        if (failure instanceof UnrecognizedPropertyException) {
+        if (failure instanceof FieldRefusal) {
+            return Optional.of(failure.getOriginalMessage());
+        } else if (failure instanceof UnrecognizedPropertyException) {
             return Optional.of("is not known");
         } else if (failure instanceof InvalidNullException) {
             return Optional.of("is missing or null");
