@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.balsa.typed.json.Mappers;
+import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.SurrogateEscapes;
 import io.balsa.typed.json.TypeCheck;
 import io.balsa.typed.json.TypeTrial;
@@ -19,6 +20,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,12 +33,27 @@ final class JacksonCodecs implements Codecs {
 
     private final ObjectMapper requests;
     private final ObjectMapper others;
+    private final Supplier<ObjectMapper> foreignRequests;
     private final Map<Key, Json<?>> checked = new ConcurrentHashMap<>();
 
     private record Key(Type type, Use use) {}
 
+    /** The other readers of a request. */
+    private record Variants(Map<NameLookup, ObjectReader> byLookup, Supplier<ObjectReader> foreign) {}
+
     /** Reads characters, because Jackson's parser of bytes rejects some keys that its writer writes. */
-    record Json<T>(ObjectWriter writer, ObjectReader reader, Use use, Supplier<Verdict> verdict) implements Codec<T> {
+    record Json<T>(ObjectWriter writer, ObjectReader reader, Use use, Supplier<Verdict> verdict, Variants variants)
+            implements Codec<T> {
+        /** Returns the codec of a request that treats names in this way. */
+        Codec<T> with(NameLookup lookup) {
+            return new Json<>(writer, variants.byLookup().get(lookup), use, verdict, variants);
+        }
+
+        /** Returns the codec of a request for JSON that another language has written. */
+        Codec<T> forForeignJson() {
+            return new Json<>(writer, variants.foreign().get(), use, verdict, variants);
+        }
+
         @Override
         public void write(T value, OutputStream out) throws IOException {
             if (value instanceof Boolean || value instanceof Long || value instanceof Integer) {
@@ -58,12 +75,13 @@ final class JacksonCodecs implements Codecs {
     JacksonCodecs(List<Module> modules) {
         this.requests = Mappers.forRequests(modules);
         this.others = Mappers.forStatesAndValues(modules);
+        this.foreignRequests = once(() -> Mappers.forForeignRequests(modules));
     }
 
     @Override
     public <T> Codec<T> of(Type type, Use use) {
         Json<?> json = checked.computeIfAbsent(new Key(type, use), this::create);
-        return new Json<>(json.writer(), json.reader(), use, json.verdict());
+        return new Json<>(json.writer(), json.reader(), use, json.verdict(), json.variants());
     }
 
     private Json<?> create(Key key) {
@@ -81,12 +99,24 @@ final class JacksonCodecs implements Codecs {
                 mapper.writerFor(type),
                 reader,
                 key.use(),
-                once(() -> TypeTrial.of(mapper, reader, key.use() == Use.REQUEST)));
+                once(() -> TypeTrial.of(mapper, reader, key.use() == Use.REQUEST)),
+                variantsOf(reader));
+    }
+
+    private Variants variantsOf(ObjectReader reader) {
+        Map<NameLookup, ObjectReader> byLookup = new EnumMap<>(NameLookup.class);
+        for (NameLookup lookup : NameLookup.values()) {
+            byLookup.put(lookup, reader.withAttribute(NameLookup.class, lookup));
+        }
+        return new Variants(byLookup, once(() -> foreignRequests
+                .get()
+                .readerFor(reader.getValueType())
+                .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)));
     }
 
     /** A trial calls the program's constructors, so it holds no lock. Two threads may both run it. */
-    private static Supplier<Verdict> once(Supplier<Verdict> trial) {
-        AtomicReference<Verdict> known = new AtomicReference<>();
+    private static <T> Supplier<T> once(Supplier<T> trial) {
+        AtomicReference<T> known = new AtomicReference<>();
         return () -> {
             if (known.get() == null) {
                 known.compareAndSet(null, trial.get());

@@ -2,6 +2,8 @@ package io.balsa.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.typed.json.HostLacksNameException;
+import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.ValueComparison;
 import io.balsa.typed.json.Verdict;
 import java.io.ByteArrayInputStream;
@@ -130,7 +132,54 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
 
     /** @throws IOException when the bytes are no such request, or its constructor rejects them */
     Q decode(byte[] request) throws IOException {
-        Q decoded = read(requests, request, recordIn(request));
+        return decode(requests, request);
+    }
+
+    /**
+     * Does {@link #decode(byte[])} for a command, which all replicas must read alike.
+     *
+     * @throws HostLacksNameException when other replicas can read it, and this one cannot
+     */
+    Q decode(byte[] request, NameLookup lookup) throws IOException {
+        return decode(requests instanceof JacksonCodecs.Json<Q> json ? json.with(lookup) : requests, request);
+    }
+
+    /**
+     * Returns the bytes that replicas read as what a request in JSON means. They are the given ones if possible.
+     *
+     * @throws IOException when its meaning is not clear, or replicas would refuse it
+     */
+    byte[] clarify(byte[] request, NameLookup lookup) throws IOException {
+        if (!(requests instanceof JacksonCodecs.Json<Q> json)) {
+            return request;
+        }
+        try {
+            Q meant = decode(json.forForeignJson(), request);
+            if (isReadAs(meant, request, lookup)) {
+                return request;
+            }
+            byte[] clear = encodeUnchecked(meant);
+            decode(clear, lookup);
+            return clear;
+        } catch (HostLacksNameException | IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private boolean isReadAs(Q meant, byte[] request, NameLookup lookup) {
+        try {
+            return ValueComparison.change(meant, decode(request, lookup)).isEmpty();
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    boolean hasDates() {
+        return CodecTrials.verdictOn(requests).hasDates();
+    }
+
+    private Q decode(Codec<Q> codec, byte[] request) throws IOException {
+        Q decoded = read(codec, request, recordIn(request));
         if (decoded == null) {
             throw new IOException("the request is null");
         }
@@ -166,19 +215,21 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         return out.toByteArray();
     }
 
-    /** An {@link Error} is no reason to refuse: a stack or heap that runs out here may suffice on other nodes. */
+    /** What only this host lacks is no reason to refuse: other nodes may have the stack, the heap or the name. */
     private static <T> T read(Codec<T> codec, byte[] bytes, int from) throws IOException {
         try {
             return codec.read(new ByteArrayInputStream(bytes, from, bytes.length - from));
         } catch (IOException | RuntimeException e) {
-            Optional<Error> error = CodecTrials.causesOf(e)
-                    .filter(Error.class::isInstance)
-                    .map(Error.class::cast)
-                    .findFirst();
-            if (error.isPresent()) {
-                throw error.get();
-            }
+            CodecTrials.causesOf(e).forEach(RequestFormat::throwIfOfHost);
             throw e instanceof IOException unreadable ? unreadable : new IOException(e);
+        }
+    }
+
+    private static void throwIfOfHost(Throwable cause) {
+        if (cause instanceof Error error) {
+            throw error;
+        } else if (cause instanceof HostLacksNameException lacking) {
+            throw lacking;
         }
     }
 }

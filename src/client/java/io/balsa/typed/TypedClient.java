@@ -12,6 +12,8 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.PerShard;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.typed.json.NameLookup;
+import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.Bookmarks;
 import io.balsa.typed.protocol.CutShort;
@@ -420,10 +422,12 @@ public final class TypedClient {
     /** The nodes give no reason, because it would have to be the same on all. The client finds it out itself. */
     private static String whyRefused(RequestFormat<?, ?> format, byte[] request, String version) {
         try {
-            format.decode(request);
+            format.decode(request, NameLookup.LISTED);
         } catch (IOException e) {
-            return "not applied: this " + format.name() + " cannot be read back (" + firstLine(e)
-                    + "); no part of a request may be null: use Optional for a field";
+            return "not applied: "
+                    + UnreadableRequest.unlistedName(e)
+                            .orElseGet(() -> "this " + format.name() + " cannot be read back (" + firstLine(e)
+                                    + "); no part of a request may be null: use Optional for a field");
         }
         return "not applied: the cluster runs version " + version + " of the state machine, which cannot read this "
                 + format.name()

@@ -108,8 +108,9 @@ final class MachineVerbs {
             byte[] command = request.bytes(client);
             request.route(client, command, true);
             JsonClient machine = typedMachine(client, request.machine);
+            byte[] addressed = await(machine.command(command));
             CleanupAtExit.run(() -> {
-                CompletionStage<Applied> sent = sessionOptions.send(client, machine.addressed(command));
+                CompletionStage<Applied> sent = sessionOptions.send(client, addressed);
                 Applied reply = reply(machine, sent);
                 CutShort.in(reply.reply()).ifPresent(reason -> client.output().remark(reason.sentence()));
                 client.print(await(machine.answer(command, true, reply)));

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.ContextAttributes;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.std.NumberDeserializers;
 import com.fasterxml.jackson.databind.introspect.AccessorNamingStrategy;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Creates the mappers. They name all their limits, because a program may change Jackson's defaults. */
 @InternalApi
@@ -62,15 +64,23 @@ public final class Mappers {
         return mapper;
     }
 
+    /** Does {@link #forRequests} for JSON that another language has written; see {@link ForeignValues}. */
+    public static ObjectMapper forForeignRequests(List<Module> modules) {
+        return forRequests(Stream.concat(Stream.of(ForeignValues.module()), modules.stream())
+                .toList());
+    }
+
     /** Has no limits, so that it reads all that it has written. */
     public static ObjectMapper forStatesAndValues(List<Module> modules) {
         ObjectMapper mapper = create(Integer.MAX_VALUE, Integer.MAX_VALUE, modules);
+        mapper.setDefaultAttributes(
+                ContextAttributes.getEmpty().withSharedAttribute(NameLookup.class, NameLookup.AS_WRITTEN));
         return mapper.registerModule(new SimpleModule().setDeserializerModifier(new ComputedFields(mapper)));
     }
 
     private static ObjectMapper create(int depth, int digits, List<Module> modules) {
         JsonMapper mapper = JsonMapper.builder(factory(depth, digits))
-                .addModules(new Jdk8Module(), new JavaTimeModule())
+                .addModules(new Jdk8Module(), new JavaTimeModule(), NamedValues.module())
                 .addModules(modules)
                 .defaultLocale(Locale.ROOT)
                 .accessorNaming(new ComponentsOnly())

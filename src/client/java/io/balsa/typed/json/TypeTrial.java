@@ -65,7 +65,10 @@ public final class TypeTrial {
         trial.visit(type, type.getRawClass().getSimpleName());
         trial.visitAlone(type, type.getRawClass().getSimpleName());
         return new Verdict(
-                List.copyOf(trial.forms), List.copyOf(trial.flaws), trial.checksEachValue && !trial.changesByIntent);
+                List.copyOf(trial.forms),
+                List.copyOf(trial.flaws),
+                trial.checksEachValue && !trial.changesByIntent,
+                trial.seen.stream().map(JavaType::getRawClass).anyMatch(ForeignValues::mayBeMisread));
     }
 
     /** Makes up a value of a record, to show to a user; empty if its constructor accepts none. */

@@ -56,18 +56,23 @@ public record MachineRoutes(Gateway gateway, WaitingRequests waiting) {
     private CompletionStage<HttpResponse> submit(RoutedRequest routed) {
         return request(routed).thenCompose(command -> {
             Optional<IdempotencyKey> key = IdempotencyKey.of(routed);
-            return gateway.typedMachine(routed.query(MACHINE))
-                    .exceptionally(failure -> {
-                        throw key.isPresent() ? HttpProblem.of(failure).repeatable() : HttpProblem.of(failure);
-                    })
-                    .thenCompose(machine -> reply(routed, machine, key, command)
+            return beforeSending(key, gateway.typedMachine(routed.query(MACHINE)))
+                    .thenCompose(machine -> beforeSending(key, machine.command(command))
+                            .thenCompose(addressed -> reply(routed, machine, key, addressed))
                             .thenCompose(applied -> response(machine, command, true, applied)));
         });
     }
 
+    /** A failure says nothing about an earlier request with the same key. */
+    private static <T> CompletionStage<T> beforeSending(Optional<IdempotencyKey> key, CompletionStage<T> step) {
+        return step.exceptionally(failure -> {
+            throw key.isPresent() ? HttpProblem.of(failure).repeatable() : HttpProblem.of(failure);
+        });
+    }
+
     private CompletionStage<Applied> reply(
-            RoutedRequest routed, JsonClient machine, Optional<IdempotencyKey> key, byte[] command) {
-        CompletionStage<Applied> sent = gateway.submit(key, machine.addressed(command));
+            RoutedRequest routed, JsonClient machine, Optional<IdempotencyKey> key, byte[] addressed) {
+        CompletionStage<Applied> sent = gateway.submit(key, addressed);
         CompletableFuture<Applied> reply = machine.replyTo(sent, key.isPresent());
         sent.thenAccept(first -> StashReply.in(first.reply()).ifPresent(stashed -> await(routed, reply)));
         return gateway.offClientThread(reply);

@@ -46,6 +46,7 @@ public final class JsonClient {
     private final BalsaClient client;
     private final BalsaClient waiting;
     private final EncodedClient encoded;
+    private final JsonMeanings meanings = new JsonMeanings(this::readBytes, System::nanoTime);
     private volatile boolean isTyped;
 
     /**
@@ -88,8 +89,13 @@ public final class JsonClient {
                 .array();
     }
 
-    /** Returns a request with the name of the machine, as a connection takes it. */
-    public byte[] addressed(byte[] request) {
+    /** Returns the bytes that a connection takes for a command. Call {@link #requireTyped} before. */
+    public CompletionStage<byte[]> command(byte[] request) {
+        return meanings.of(request, true, Freshness.of(Consistency.LINEARIZABLE))
+                .thenApply(this::addressed);
+    }
+
+    private byte[] addressed(byte[] request) {
         return machine.map(name -> MachineAddress.put(name, request)).orElse(request);
     }
 
@@ -158,6 +164,10 @@ public final class JsonClient {
 
     /** Sends a query, which needs no leader if it may be stale. */
     public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
+        return meanings.of(query, false, freshness).thenCompose(clear -> readBytes(clear, freshness));
+    }
+
+    private CompletionStage<Applied> readBytes(byte[] query, Freshness freshness) {
         return client.connection().read(addressed(query), freshness);
     }
 
@@ -169,7 +179,7 @@ public final class JsonClient {
     /** Asks any replica for the routing key of a request, and the leader if that has none, because it may be behind. */
     CompletionStage<byte[]> routingKey(RoutingQuestion question) {
         byte[] query = question.encode();
-        return read(query, Freshness.of(Consistency.STALE))
+        return readBytes(query, Freshness.of(Consistency.STALE))
                 .thenCompose(first -> RoutingQuestion.keyIn(first.reply()).isPresent()
                         ? CompletableFuture.completedFuture(first)
                         : client.read(query))
@@ -189,6 +199,11 @@ public final class JsonClient {
 
     /** Sends a query that waits for its condition. */
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
+        return meanings.of(query, false, Freshness.of(Consistency.LINEARIZABLE))
+                .thenCompose(clear -> awaitBytes(clear, wait));
+    }
+
+    private CompletionStage<Applied> awaitBytes(byte[] query, Duration wait) {
         return encoded.await(query, wait, answer -> answer).exceptionally(failure -> {
             throw refusalIn(failure).equals(Optional.of(Refusal.UNSUPPORTED))
                     ? new MachineRefusal(
