@@ -42,7 +42,10 @@ public final class FormatLevel {
      */
     public static final int SIXTH = 6;
 
-    /** The level of 1.3.0. */
+    /**
+     * Typed state machines read the time zones, currencies and charsets in a command by fixed lists, and a time with
+     * the offset that it has, whatever their JDK knows.
+     */
     public static final int SEVENTH = 7;
 
     /** The newest level that this version can read. */

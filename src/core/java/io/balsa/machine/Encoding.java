@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -12,11 +13,12 @@ import java.util.function.Function;
  * @param forms a line for each class that says how it is written
  * @param flaws why values would not come back as they were, each with the field and the next step
  * @param reading names a command, and says why this version cannot read it
- * @param decodes whether this version can read a command; empty if none of its records has that name
+ * @param decodes whether this version can read a command in a replay, given whether it was refused before; empty if
+ *     none of its records has that name
  */
 @InternalApi
 public record Encoding(
         SortedSet<String> forms,
         List<String> flaws,
         Function<byte[], String> reading,
-        Function<byte[], Optional<Boolean>> decodes) {}
+        BiFunction<byte[], Boolean, Optional<Boolean>> decodes) {}

@@ -44,6 +44,12 @@ public interface KeptEffects extends Holdings {
     /** Sets the format level of the following entries; see {@link HostAware#formatLevel}. */
     void atFormatLevel(int level);
 
+    /**
+     * Says whether the next command is one that this node refused before its restart. A newer JDK must not make it
+     * readable, because its client was told that it is not applied.
+     */
+    void replaysRefusal(boolean replays);
+
     /** Returns whether there is anything to report. */
     boolean isInUse();
 

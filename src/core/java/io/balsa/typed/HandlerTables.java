@@ -7,13 +7,16 @@ import io.balsa.store.SortedPairs;
 import io.balsa.typed.effect.Action;
 import io.balsa.typed.effect.BoundHandlers;
 import io.balsa.typed.effect.EffectState;
+import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.Explanation;
+import io.balsa.typed.protocol.JsonQuestion;
 import io.balsa.typed.protocol.RoutingQuestion;
 import io.balsa.typed.protocol.WaitingQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -93,7 +96,15 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
         }
         Optional<RoutingQuestion> routing = RoutingQuestion.decode(query);
         if (routing.isPresent()) {
-            return requests.route(routing.get());
+            Explanation about = routing.get().about();
+            return withMeaning(
+                    about,
+                    meaning ->
+                            requests.route(new RoutingQuestion(new Explanation(about.ofCommand(), meaning.request()))));
+        }
+        Optional<JsonQuestion> json = JsonQuestion.decode(query);
+        if (json.isPresent()) {
+            return withMeaning(json.get().about(), JsonQuestion.Meaning::encode);
         }
         byte[] content = WaitingQuery.content(query);
         if (requests.typeOf(content)
@@ -108,6 +119,10 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
                 .orElseGet(() -> requests.query(state, content));
     }
 
+    private byte[] withMeaning(Explanation json, Function<JsonQuestion.Meaning, byte[]> reply) {
+        return requests.meaningOf(json).map(reply).orElseGet(() -> Explanation.reply(requests.explain(json)));
+    }
+
     /** Returns what a query of the machine waits for. One that has no condition, or is refused, does not wait. */
     Predicate<S> conditionOf(byte[] query) {
         byte[] content = WaitingQuery.content(query);
@@ -120,10 +135,12 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
     abstract static class Bound<S> implements BoundHandlers {
         private final HandlerTables<S> tables;
         private final Class<?> machine;
+        private final NameLookup lookup;
 
-        Bound(HandlerTables<S> tables, Class<?> machine) {
+        Bound(HandlerTables<S> tables, Class<?> machine, NameLookup lookup) {
             this.tables = tables;
             this.machine = machine;
+            this.lookup = lookup;
         }
 
         abstract S state();
@@ -142,7 +159,7 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
 
         @Override
         public final Handled onCommand(Origin origin, long date, byte[] command) {
-            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date);
+            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date, lookup);
             return new Handled(effect.replied(), persisted(effect), RequestFormat.isRefusal(effect.replied()));
         }
 

@@ -2,9 +2,11 @@ package io.balsa.typed;
 
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.json.Verdict;
 import io.balsa.typed.protocol.Explanation;
+import io.balsa.typed.protocol.JsonQuestion;
 import io.balsa.typed.protocol.RoutingQuestion;
 import java.io.IOException;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ final class RequestTable<S> {
 
     private static final int LONGEST_REASON = 400;
 
+    private final UnknownNameReport unknownNames = new UnknownNameReport();
     private final Codecs codecs;
     private final Map<String, Case<S, ?, ?>> cases;
     private final int version;
@@ -36,8 +39,9 @@ final class RequestTable<S> {
     private record Case<S, Q, R>(
             Class<? extends Q> type, RequestFormat<Q, R> format, Handler<S, Q, R> handler, LossReport losses) {
         /** Returns the effect with its reply encoded; empty when the request cannot be read. */
-        Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin, long date) {
-            return decode(request).map(decoded -> {
+        Optional<Effect<? extends S, byte[]>> handle(
+                S state, byte[] request, Origin origin, long date, NameLookup lookup) {
+            return decode(request, lookup).map(decoded -> {
                 Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin, date);
                 return effect.thenReply(losses.encodeReply(format, effect.replied()));
             });
@@ -47,9 +51,9 @@ final class RequestTable<S> {
             return new Case<>(type, RequestFormat.of(type, codecs), part.inherit(handler, heir), losses);
         }
 
-        Optional<Q> decode(byte[] request) {
+        Optional<Q> decode(byte[] request, NameLookup lookup) {
             try {
-                return Optional.of(format.decode(request));
+                return Optional.of(format.decode(request, lookup));
             } catch (IOException unreadable) {
                 return Optional.empty();
             }
@@ -144,18 +148,23 @@ final class RequestTable<S> {
     }
 
     /** Returns the effect of a command with its reply encoded. A command that cannot be read is refused. */
-    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date) {
-        return handle(state, command, Command.class, origin, date);
+    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date, NameLookup lookup) {
+        return handle(state, command, Command.class, origin, date, lookup);
     }
 
     /** Returns the encoded answer to a query, or its refusal. */
     byte[] query(S state, byte[] query) {
-        return handle(state, query, Query.class, OF_A_QUERY, 0).replied();
+        return handle(state, query, Query.class, OF_A_QUERY, 0, NameLookup.HOST).replied();
     }
 
-    private Effect<? extends S, byte[]> handle(S state, byte[] request, Class<?> kind, Origin origin, long date) {
+    private Effect<? extends S, byte[]> handle(
+            S state, byte[] request, Class<?> kind, Origin origin, long date, NameLookup lookup) {
+        Optional<Case<S, ?, ?>> found = find(request, kind);
         Optional<Effect<? extends S, byte[]>> effect =
-                find(request, kind).flatMap(known -> known.handle(state, request, origin, date));
+                found.flatMap(known -> known.handle(state, request, origin, date, lookup));
+        if (effect.isEmpty() && found.isPresent() && kind == Command.class && lookup == NameLookup.HOST) {
+            unknownNames.refused(found.get().format(), request, origin.index());
+        }
         return effect.orElseGet(() -> Effect.reply(RequestFormat.refusal(version)));
     }
 
@@ -170,16 +179,20 @@ final class RequestTable<S> {
         return RequestFormat.of(request.getClass(), codecs);
     }
 
-    /** Returns a command as this version reads it; empty when it cannot. */
+    /** Returns a command as this version reads it at some format level; empty when it cannot. */
     Optional<Command<?>> decode(byte[] command) {
+        return decode(command, NameLookup.HOST).or(() -> decode(command, NameLookup.LISTED));
+    }
+
+    Optional<Command<?>> decode(byte[] command, NameLookup lookup) {
         return find(command, Command.class)
-                .flatMap(known -> known.decode(command))
+                .flatMap(known -> known.decode(command, lookup))
                 .map(decoded -> (Command<?>) decoded);
     }
 
     /** Returns a query as this version reads it; empty when it cannot. */
     Optional<Object> decodeQuery(byte[] query) {
-        return find(query, Query.class).flatMap(known -> known.decode(query));
+        return find(query, Query.class).flatMap(known -> known.decode(query, NameLookup.HOST));
     }
 
     /** Returns the record of the name in a request. */
@@ -211,15 +224,9 @@ final class RequestTable<S> {
                 this::decodes);
     }
 
-    private Optional<Boolean> decodes(byte[] command) {
-        return find(command, Command.class).map(known -> {
-            try {
-                known.format().decode(command);
-                return true;
-            } catch (IOException unreadable) {
-                return false;
-            }
-        });
+    private Optional<Boolean> decodes(byte[] command, boolean wasRefused) {
+        return find(command, Command.class)
+                .map(known -> (wasRefused ? decode(command, NameLookup.NONE) : decode(command)).isPresent());
     }
 
     private String whyUnreadable(byte[] command) {
@@ -250,7 +257,8 @@ final class RequestTable<S> {
                     + (names.isEmpty() ? "none" : String.join(", ", names));
         }
         try {
-            known.get().format().decode(question.request());
+            known.get().format().clarify(question.request(), lookupFor(question));
+            known.get().format().decode(question.request(), lookupFor(question));
             return "";
         } catch (IOException e) {
             String fields = Stream.of(known.get().type().getRecordComponents())
@@ -259,6 +267,25 @@ final class RequestTable<S> {
             return "version " + version + " of the machine cannot read this as "
                     + known.get().format().name() + "(" + fields + "): " + firstLine(e);
         }
+    }
+
+    /** Returns what a request in JSON means; empty when this version cannot read it, and {@link #explain} says why. */
+    Optional<JsonQuestion.Meaning> meaningOf(Explanation json) {
+        return find(json.request(), json.ofCommand() ? Command.class : Query.class)
+                .flatMap(known -> {
+                    try {
+                        byte[] clear = known.format().clarify(json.request(), lookupFor(json));
+                        return Optional.of(
+                                new JsonQuestion.Meaning(clear, known.format().hasDates()));
+                    } catch (IOException unclear) {
+                        return Optional.empty();
+                    }
+                });
+    }
+
+    /** A command is held to the listed names at every format level, so that the replicas agree at the older ones too. */
+    private static NameLookup lookupFor(Explanation json) {
+        return json.ofCommand() ? NameLookup.LISTED : NameLookup.HOST;
     }
 
     /** Returns the reply to a client that must choose the shard of a request. */

@@ -285,7 +285,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     /** Returns the handlers of the running version with a store, and hides the effects in that. */
     private BoundHandlers bound(Store store) {
         StoreCall.hide(store, OF_EFFECTS);
-        return new HandlerTables.Bound<>(tablesOf(store.version()), getClass()) {
+        return new HandlerTables.Bound<>(tablesOf(store.version()), getClass(), effects.nameLookup()) {
             @Override
             StoreView state() {
                 return store;

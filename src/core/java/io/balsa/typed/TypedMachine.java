@@ -189,7 +189,7 @@ public abstract class TypedMachine<S>
     public final boolean mayGrow(long session, byte[] command) {
         Handlers<?> handlers = running().definition.handlers();
         return handlers.requests()
-                .decode(command)
+                .decode(command, effects.nameLookup())
                 .filter(handlers.size().mayGrow())
                 .isPresent();
     }
@@ -372,7 +372,7 @@ public abstract class TypedMachine<S>
 
     /** Returns the handlers of this object's version with its state, and with the effects of the newest version. */
     private BoundHandlers bound(TypedMachine<?> newest) {
-        return new HandlerTables.Bound<>(tables(), getClass()) {
+        return new HandlerTables.Bound<>(tables(), getClass(), newest.effects.nameLookup()) {
             @Override
             S state() {
                 return state;
@@ -393,7 +393,7 @@ public abstract class TypedMachine<S>
 
     /** Does {@link #bound} with a state that this object does not see. */
     private BoundHandlers forTrial(TypedMachine<?> newest) {
-        return new HandlerTables.Bound<>(tables(), getClass()) {
+        return new HandlerTables.Bound<>(tables(), getClass(), newest.effects.nameLookup()) {
             private S tried = state;
 
             @Override

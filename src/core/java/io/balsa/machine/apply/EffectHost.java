@@ -10,6 +10,7 @@ import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.context.ApplierContext;
 import io.balsa.machine.context.Task;
 import io.balsa.machine.disk.StoreHost;
+import io.balsa.machine.session.CommandResult;
 import io.balsa.machine.session.Sessions;
 import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
@@ -19,6 +20,7 @@ import io.balsa.protocol.Local;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Gives the typed state machines the date, and tells the raft actor about their timers, waiters and readers. */
 final class EffectHost {
@@ -58,6 +60,16 @@ final class EffectHost {
 
     void formatLevel(int level) {
         machines.forEach(one -> one.effects().atFormatLevel(level));
+    }
+
+    /** Applies a command that this node refused before its restart; see {@link KeptEffects#replaysRefusal}. */
+    CommandResult replayRefusal(Supplier<CommandResult> apply) {
+        machines.forEach(one -> one.effects().replaysRefusal(true));
+        try {
+            return apply.get();
+        } finally {
+            machines.forEach(one -> one.effects().replaysRefusal(false));
+        }
     }
 
     void stamp(LogEntry entry, DateStamp stamp) {

@@ -92,7 +92,7 @@ final class ReplicatedState {
     private void applyPayload(LogEntry entry, Runnable suspend) {
         Payload payload = entry.payload();
         if (payload instanceof Payload.Command command) {
-            CommandResult result = poison.apply(entry.index(), command);
+            CommandResult result = applyCommand(entry.index(), command);
             replay.check(entry.index(), command.command(), result);
             ignored.note(entry.index(), command.command(), result);
             replies.command(entry.id(), result, sessions.keepsReplyTo(command));
@@ -116,6 +116,12 @@ final class ReplicatedState {
         } else {
             replies.passed(entry.id());
         }
+    }
+
+    private CommandResult applyCommand(long index, Payload.Command command) {
+        return replay.wasRefused(index)
+                ? effects.replayRefusal(() -> poison.apply(index, command))
+                : poison.apply(index, command);
     }
 
     /** Returns the lifetime for the answer to a client; empty when commands can't name a machine. */

@@ -55,6 +55,11 @@ public final class ReplayCheck {
         }
     }
 
+    /** Returns whether the command at an index could not be read before the restart. */
+    public boolean wasRefused(long index) {
+        return applied.isPresent() && applied.get().has(index) && applied.get().wasRefused(index);
+    }
+
     /**
      * Checks that a command is applied or refused as it was before the restart.
      *

@@ -63,8 +63,8 @@ public final class ReplayTrial implements Consumer<LogEntry> {
 
     private void read(long index, byte[] command) {
         Encoding encoding = encodings.get(MachineAddress.isIn(command) ? MachineAddress.name(command) : Digests.MAIN);
-        Optional<Boolean> decodes =
-                Optional.ofNullable(encoding).flatMap(typed -> typed.decodes().apply(machines.contentOf(command)));
+        Optional<Boolean> decodes = Optional.ofNullable(encoding)
+                .flatMap(typed -> typed.decodes().apply(machines.contentOf(command), before.wasRefused(index)));
         if (decodes.equals(Optional.of(true)) && before.wasRefused(index)) {
             throw ReplayCheck.wouldApply(index);
         } else if (before.wasRefused(index)) {

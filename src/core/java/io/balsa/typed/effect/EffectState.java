@@ -14,6 +14,7 @@ import io.balsa.store.SortedPairs;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.typed.effect.BoundHandlers.Handled;
 import io.balsa.typed.effect.EffectStep.Turn;
+import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import java.time.Duration;
@@ -314,6 +315,17 @@ public final class EffectState implements KeptEffects {
     @Override
     public void atFormatLevel(int level) {
         host.hasSixthLevel = level >= FormatLevel.SIXTH;
+        host.nameLookup = level >= FormatLevel.SEVENTH ? NameLookup.LISTED : NameLookup.HOST;
+    }
+
+    @Override
+    public void replaysRefusal(boolean replays) {
+        host.isRefusedAgain = replays;
+    }
+
+    /** Returns how the commands of the current entry are read. */
+    public NameLookup nameLookup() {
+        return host.isRefusedAgain ? NameLookup.NONE : host.nameLookup;
     }
 
     @Override

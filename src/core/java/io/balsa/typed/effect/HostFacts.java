@@ -1,6 +1,7 @@
 package io.balsa.typed.effect;
 
 import io.balsa.model.SkipCause;
+import io.balsa.typed.json.NameLookup;
 import java.util.Optional;
 
 /** What the host has told the effects of a state machine. Every replica has the same facts at the same entry. */
@@ -15,6 +16,12 @@ final class HostFacts {
 
     /** A state machine without a host has the newest format level. */
     boolean hasSixthLevel = true;
+
+    /** How commands are read at the current format level. */
+    NameLookup nameLookup = NameLookup.LISTED;
+
+    /** Whether this node refused the current command before its restart. */
+    boolean isRefusedAgain;
 
     /** The index of the entry that an operator has skipped last, and what has failed there if the log says so. */
     long skipped;

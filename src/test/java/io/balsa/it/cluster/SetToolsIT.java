@@ -184,9 +184,9 @@ final class SetToolsIT {
     @Test
     void recordsInJsonGoWhereJavaLooksForThem() throws Exception {
         verb("--set wallets readers add report");
-        verb("--set wallets send Deposit {\"wallet\":\"w0\",\"cents\":5}");
+        verb("--set wallets send Deposit {\"wallet\":\"w0\",\"cents\":5.0}");
         for (int number = 1; number < 8; number++) {
-            nodes.post(1, WALLETS + "/commands/Deposit", "{\"cents\":5,\"wallet\":\"w" + number + "\"}");
+            nodes.post(1, WALLETS + "/commands/Deposit", "{\"cents\":5.0,\"wallet\":\"w" + number + "\"}");
         }
         TypedClient wallets = TypedClient.ofSet(nodes.raft(1), "wallets");
 

@@ -68,6 +68,18 @@ final class TypedJsonIT {
     }
 
     @Test
+    void datesAndWholeNumbersOfOtherLanguagesAreUnderstood() throws Exception {
+        String noon = "\"2030-01-31T12:00:00Z\"";
+
+        assertThat(post("commands/Stamp", "{\"at\":1896091200000}").text()).contains(noon);
+        assertThat(verb("send", "Stamp", "{\"at\":\"2030-01-31 13:00:00+01\"}").text())
+                .contains(noon);
+        assertThat(post("queries/AtLeast", "{\"count\":0.0}").status()).isEqualTo(200);
+        assertThat(verb("query", "AtLeast", "{\"count\":0.0}", "--wait", "1s").code())
+                .isZero();
+    }
+
+    @Test
     void aCommandWithAKeyIsAppliedOnce() throws Exception {
         long session = session("");
         Answer first = post("commands/Ping?machine=once", "", KEY, session + ":1");
@@ -91,6 +103,7 @@ final class TypedJsonIT {
                 "commands/Count                   | {}                  | 422 | has no command Count",
                 "commands/Echo                    | {}                  | 422 | as Echo(Numbers numbers)",
                 "queries/AtLeast                  | {'count':1.5}       | 422 | AtLeast(long count)",
+                "commands/Stamp                   | {'at':'20300131'}   | 422 | must be a time with an offset",
                 "queries/AtLeast                  | {}                  | 422 | AtLeast(long count)",
                 "commands/Ping                    | {'a':1              | 400 | is not valid JSON",
                 "commands/Ping                    | {} {}               | 400 | more follows",

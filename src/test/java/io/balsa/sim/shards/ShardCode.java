@@ -152,7 +152,8 @@ public enum ShardCode {
 
         @Override
         public Encoding encodingOfVersion(int version) {
-            return new Encoding(new TreeSet<>(), List.of(), command -> "Add", command -> Optional.of(true));
+            return new Encoding(
+                    new TreeSet<>(), List.of(), command -> "Add", (command, wasRefused) -> Optional.of(true));
         }
 
         @Override
