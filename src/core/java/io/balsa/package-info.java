@@ -139,6 +139,8 @@
  *   a state machine gets its next version       role.replica.MachineVersions#raised decides; in machine.version,
  *                                               VersionChanges applies it, SupportedVersions refuses other code
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
+ *   all JDKs read a command alike               typed.json.NameLookup, typed.json.NamedValues
+ *   a date in foreign JSON is understood        show.machine.JsonMeanings asks; typed.json.ForeignValues has the rules
  *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
  *   a reader gets events                        typed.EventSubscription asks, typed.effect.KeptEvents answers
  *   a type is checked by a round trip           typed.json.TypeTrial, typed.StateReadBack, machine.version.ReplayCheck

@@ -41,6 +41,10 @@ public interface Codecs {
      * request that has one is refused. No class is loaded by a name in the bytes. A request may nest 100 levels, and
      * its numbers may have 1,000 digits and an exponent of 1,000.
      *
+     * <p>A {@code ZonedDateTime} comes back with the offset and the zone that were written, even if this JDK has other
+     * rules for that zone, or none. From format level 7 on, a command is refused if it names a time zone, currency or
+     * charset that JDK 17.0.15 does not know.
+     *
      * <p>These must be wrapped in a record: an {@code Optional} in an {@code Optional}, a sealed interface as a key,
      * and a generic sealed interface that is a whole reply or an element of a set, if its arguments hold maps or sealed
      * interfaces.
