@@ -1,5 +1,7 @@
 package io.balsa.typed.json;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -107,7 +109,9 @@ final class NamedValues extends DelegatingDeserializer {
         if (type == Currency.class) {
             return ListedNames.CURRENCIES.contains(name);
         } else if (type == Charset.class) {
-            return ListedNames.CHARSETS.stream().anyMatch(name::equalsIgnoreCase);
+            // equalsIgnoreCase also takes the Kelvin sign for a K, and no JDK has a charset of such a name
+            return US_ASCII.newEncoder().canEncode(name)
+                    && ListedNames.CHARSETS.stream().anyMatch(name::equalsIgnoreCase);
         }
         return ListedNames.ZONES.contains(name)
                 || (type == TimeZone.class && ListedNames.SHORT_ZONES.contains(name))

@@ -161,6 +161,8 @@ final class AnyJdkTest {
                 "legacy   | 'America/Coyhaique'      | false",
                 "currency | 'XAD'                    | false",
                 "charset  | 'default'                | false",
+                "charset  | '\\u017Fhift_JIS'        | false",
+                "charset  | '\\u212AOI8-R'           | false",
                 "charset  | 'utf-8'                  | true"
             })
     void onlyListedNamesAreApplied(String field, String json, boolean isApplied) {
