@@ -44,6 +44,9 @@ final class NamedValues extends DelegatingDeserializer {
     /** The zones that need no table. */
     private static final Pattern OFFSET = Pattern.compile("Z|(UTC|GMT|UT)?([+-][0-9:]+)?");
 
+    /** JDK 17 takes a {@link TimeZone} with such an offset for GMT, and JDK 25 does not. */
+    private static final Pattern WITH_SECONDS = Pattern.compile("GMT[+-]\\d+:\\d+:\\d+");
+
     /** A JVM with {@code java.locale.useOldISOCodes} has these in place of he, yi and id. */
     private static final Set<String> OLD_LANGUAGES = Set.of("iw", "ji", "in");
 
@@ -82,7 +85,7 @@ final class NamedValues extends DelegatingDeserializer {
         }
         String text = parser.getText().trim();
         String name = type == ZonedDateTime.class ? zoneIn(text) : text;
-        if (name.isEmpty() || (isZone() && OFFSET.matcher(name).matches())) {
+        if (name.isEmpty() || (isZone() && isOffset(type, name))) {
             return super.deserialize(parser, context);
         } else if (lookup == NameLookup.NONE || (lookup == NameLookup.LISTED && !isListed(type, name))) {
             throw unlisted(parser, name);
@@ -115,7 +118,12 @@ final class NamedValues extends DelegatingDeserializer {
         }
         return ListedNames.ZONES.contains(name)
                 || (type == TimeZone.class && ListedNames.SHORT_ZONES.contains(name))
-                || OFFSET.matcher(name).matches();
+                || isOffset(type, name);
+    }
+
+    private static boolean isOffset(Class<?> type, String name) {
+        return OFFSET.matcher(name).matches()
+                && !(type == TimeZone.class && WITH_SECONDS.matcher(name).matches());
     }
 
     private FieldRefusal unlisted(JsonParser parser, String name) {

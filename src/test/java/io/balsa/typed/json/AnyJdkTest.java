@@ -159,6 +159,8 @@ final class AnyJdkTest {
                 "byZone   | {'\\'Test/New\\'':1}     | false",
                 "byZone   | {'\\'Europe/Kyiv\\'':1}  | true",
                 "legacy   | 'America/Coyhaique'      | false",
+                "legacy   | 'GMT+01:00'              | true",
+                "legacy   | 'GMT+01:00:30'           | false",
                 "currency | 'XAD'                    | false",
                 "charset  | 'default'                | false",
                 "charset  | '\\u017Fhift_JIS'        | false",
