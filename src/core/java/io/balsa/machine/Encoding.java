@@ -4,7 +4,6 @@ import io.balsa.InternalApi;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -13,12 +12,18 @@ import java.util.function.Function;
  * @param forms a line for each class that says how it is written
  * @param flaws why values would not come back as they were, each with the field and the next step
  * @param reading names a command, and says why this version cannot read it
- * @param decodes whether this version can read a command in a replay, given whether it was refused before; empty if
- *     none of its records has that name
+ * @param decodes whether this version can read a command
  */
 @InternalApi
-public record Encoding(
-        SortedSet<String> forms,
-        List<String> flaws,
-        Function<byte[], String> reading,
-        BiFunction<byte[], Boolean, Optional<Boolean>> decodes) {}
+public record Encoding(SortedSet<String> forms, List<String> flaws, Function<byte[], String> reading, Decodes decodes) {
+    /** Reads a command without applying it. */
+    @InternalApi
+    public interface Decodes {
+        /**
+         * Returns whether a replay can read the command; empty if no record has its name.
+         *
+         * @param wasRefused whether this node refused it before its restart
+         */
+        Optional<Boolean> inReplay(byte[] command, int formatLevel, boolean wasRefused);
+    }
+}

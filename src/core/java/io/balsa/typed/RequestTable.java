@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.typed.effect.EffectState;
 import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.json.Verdict;
@@ -224,9 +225,10 @@ final class RequestTable<S> {
                 this::decodes);
     }
 
-    private Optional<Boolean> decodes(byte[] command, boolean wasRefused) {
+    private Optional<Boolean> decodes(byte[] command, int formatLevel, boolean wasRefused) {
+        NameLookup lookup = EffectState.nameLookup(formatLevel, wasRefused);
         return find(command, Command.class)
-                .map(known -> (wasRefused ? decode(command, NameLookup.NONE) : decode(command)).isPresent());
+                .map(known -> known.decode(command, lookup).isPresent());
     }
 
     private String whyUnreadable(byte[] command) {

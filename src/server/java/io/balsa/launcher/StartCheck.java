@@ -101,8 +101,7 @@ record StartCheck(NodeMachines machines, Consumer<String> warnings) {
         AppliedFile applied = new ReplicaFiles(new CopyOnWriteDisk(folder.readOnly()))
                 .openApplied(log.last().index());
         try {
-            Decisions first =
-                    log.snapshot().map(found -> found.members().decisions()).orElse(Decisions.NONE);
+            Optional<Configuration> first = log.snapshot().map(found -> found.members());
             long from = log.snapshot().map(found -> found.last().index()).orElse(0L) + 1;
             log.forEach(
                     from,

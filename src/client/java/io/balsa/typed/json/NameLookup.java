@@ -17,6 +17,6 @@ public enum NameLookup {
     /** As written, but only the {@link ListedNames} are accepted. That is for commands from format level 7 on. */
     LISTED,
 
-    /** No name is accepted. That is for the replay of a refused command, which a newer JDK might be able to read. */
+    /** No name is accepted. That is for the replay of a command refused below level 7, which a newer JDK might read. */
     NONE
 }

@@ -5,7 +5,9 @@ import io.balsa.machine.Encoding;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
+import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
@@ -32,16 +34,19 @@ public final class ReplayTrial implements Consumer<LogEntry> {
     /** A repetition of a refused command never reaches the state machine, so the file does not list it. */
     private final Set<Integer> refusedHashes = new HashSet<>();
 
+    private int formatLevel;
+
     /**
-     * @param first the decisions before the first entry
+     * @param first the configuration before the first entry; empty if the log begins there
      * @param skipped the commands that no state machine gets
      */
-    public ReplayTrial(StateMachine all, AppliedFile before, Decisions first, List<Long> skipped) {
+    public ReplayTrial(StateMachine all, AppliedFile before, Optional<Configuration> first, List<Long> skipped) {
         this.skipped = skipped;
         this.machines = HostedMachines.of(all);
         this.versioned = machines.versioned();
         this.before = before;
-        use(first);
+        this.formatLevel = first.map(Configuration::formatLevel).orElse(FormatLevel.FIRST);
+        use(first.map(Configuration::decisions).orElse(Decisions.NONE));
     }
 
     private void use(Decisions now) {
@@ -55,6 +60,7 @@ public final class ReplayTrial implements Consumer<LogEntry> {
     public void accept(LogEntry entry) {
         long index = entry.id().index();
         if (entry.payload() instanceof Payload.Reconfigure next) {
+            formatLevel = next.configuration().formatLevel();
             use(next.configuration().decisions());
         } else if (entry.payload() instanceof Payload.Command one && before.has(index) && !skipped.contains(index)) {
             read(index, one.command());
@@ -63,8 +69,8 @@ public final class ReplayTrial implements Consumer<LogEntry> {
 
     private void read(long index, byte[] command) {
         Encoding encoding = encodings.get(MachineAddress.isIn(command) ? MachineAddress.name(command) : Digests.MAIN);
-        Optional<Boolean> decodes = Optional.ofNullable(encoding)
-                .flatMap(typed -> typed.decodes().apply(machines.contentOf(command), before.wasRefused(index)));
+        Optional<Boolean> decodes = Optional.ofNullable(encoding).flatMap(typed -> typed.decodes()
+                .inReplay(machines.contentOf(command), formatLevel, before.wasRefused(index)));
         if (decodes.equals(Optional.of(true)) && before.wasRefused(index)) {
             throw ReplayCheck.wouldApply(index);
         } else if (before.wasRefused(index)) {

@@ -315,7 +315,7 @@ public final class EffectState implements KeptEffects {
     @Override
     public void atFormatLevel(int level) {
         host.hasSixthLevel = level >= FormatLevel.SIXTH;
-        host.nameLookup = level >= FormatLevel.SEVENTH ? NameLookup.LISTED : NameLookup.HOST;
+        host.formatLevel = level;
     }
 
     @Override
@@ -325,7 +325,18 @@ public final class EffectState implements KeptEffects {
 
     /** Returns how the commands of the current entry are read. */
     public NameLookup nameLookup() {
-        return host.isRefusedAgain ? NameLookup.NONE : host.nameLookup;
+        return nameLookup(host.formatLevel, host.isRefusedAgain);
+    }
+
+    /**
+     * Returns how a command is read at a format level. From level 7 on, only changed code can read a command that was
+     * refused, and the replay must find that out.
+     */
+    public static NameLookup nameLookup(int formatLevel, boolean wasRefused) {
+        if (formatLevel >= FormatLevel.SEVENTH) {
+            return NameLookup.LISTED;
+        }
+        return wasRefused ? NameLookup.NONE : NameLookup.HOST;
     }
 
     @Override

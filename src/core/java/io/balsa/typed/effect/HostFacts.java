@@ -1,7 +1,7 @@
 package io.balsa.typed.effect;
 
+import io.balsa.model.FormatLevel;
 import io.balsa.model.SkipCause;
-import io.balsa.typed.json.NameLookup;
 import java.util.Optional;
 
 /** What the host has told the effects of a state machine. Every replica has the same facts at the same entry. */
@@ -17,8 +17,8 @@ final class HostFacts {
     /** A state machine without a host has the newest format level. */
     boolean hasSixthLevel = true;
 
-    /** How commands are read at the current format level. */
-    NameLookup nameLookup = NameLookup.LISTED;
+    /** The format level, which decides how commands are read. */
+    int formatLevel = FormatLevel.SEVENTH;
 
     /** Whether this node refused the current command before its restart. */
     boolean isRefusedAgain;

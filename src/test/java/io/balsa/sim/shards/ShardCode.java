@@ -153,7 +153,7 @@ public enum ShardCode {
         @Override
         public Encoding encodingOfVersion(int version) {
             return new Encoding(
-                    new TreeSet<>(), List.of(), command -> "Add", (command, wasRefused) -> Optional.of(true));
+                    new TreeSet<>(), List.of(), command -> "Add", (command, level, wasRefused) -> Optional.of(true));
         }
 
         @Override

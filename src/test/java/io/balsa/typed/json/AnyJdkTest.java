@@ -34,6 +34,7 @@ import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,17 @@ final class AnyJdkTest {
         }
     }
 
+    /** Stands for a record whose constructor has changed between two starts. */
+    record Charge(Currency currency) implements Command<Void> {
+        static final AtomicBoolean IS_VALID = new AtomicBoolean();
+
+        Charge {
+            if (!IS_VALID.get()) {
+                throw new IllegalArgumentException("not valid");
+            }
+        }
+    }
+
     record Booked(List<ZonedDateTime> times) {}
 
     record Stored(ZonedDateTime at, Map<ZoneId, Long> byZone) {}
@@ -82,6 +94,7 @@ final class AnyJdkTest {
                     .onCommand(Book.class, Meetings::book)
                     .onCommand(Use.class, (booked, use) -> Effect.reply(null))
                     .onCommand(Pay.class, (booked, pay) -> Effect.reply(null))
+                    .onCommand(Charge.class, (booked, charge) -> Effect.reply(null))
                     .sized(booked -> 0, command -> true);
         }
 
@@ -242,6 +255,39 @@ final class AnyJdkTest {
 
             assertThat(join(TypedClient.of(cluster.client()).submit(later))).isOne();
         }
+    }
+
+    @Test
+    void changedCodeThatReadsARefusedCommandStopsTheNode() {
+        try (TestCluster cluster =
+                TestCluster.of(Meetings::new).nodes(1).allowFailures().start()) {
+            Charge.IS_VALID.set(false);
+            join(cluster.client().submit("Charge {\"currency\":\"EUR\"}".getBytes(UTF_8)));
+            TestNode node = cluster.leader();
+            node.crash();
+            Charge.IS_VALID.set(true);
+
+            assertThatThrownBy(() -> {
+                        node.restart(Meetings::new);
+                        cluster.await(
+                                "the node has failed", () -> node.failure().isPresent());
+                        throw node.failure().orElseThrow();
+                    })
+                    .hasMessageContaining("was refused before");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "6, Test/New,      false, true",
+        "6, Test/New,      true,  false",
+        "7, Test/New,      false, false",
+        "7, Test/New,      true,  false",
+        "7, Europe/Berlin, true,  true"
+    })
+    void theCheckBeforeAStartReadsAsTheReplayWill(int level, String zone, boolean wasRefused, boolean isRead) {
+        assertThat(machine.encodingOfVersion(1).decodes().inReplay(bookIn(zone), level, wasRefused))
+                .contains(isRead);
     }
 
     @Test
