@@ -163,7 +163,7 @@ final class RequestTable<S> {
         Optional<Case<S, ?, ?>> found = find(request, kind);
         Optional<Effect<? extends S, byte[]>> effect =
                 found.flatMap(known -> known.handle(state, request, origin, date, lookup));
-        if (effect.isEmpty() && found.isPresent() && kind == Command.class && lookup == NameLookup.HOST) {
+        if (effect.isEmpty() && found.isPresent() && kind == Command.class && lookup != NameLookup.LISTED) {
             unknownNames.refused(found.get().format(), request, origin.index());
         }
         return effect.orElseGet(() -> Effect.reply(RequestFormat.refusal(version)));

@@ -21,8 +21,9 @@ final class UnknownNameReport {
     void refused(RequestFormat<?, ?> format, byte[] command, long index) {
         if (dependsOnJdk(format, command) && Long.bitCount(count.incrementAndGet()) == 1) {
             LOG.error(
-                    "The {} at index {} is refused, because this JDK does not know a time zone, currency or charset in"
-                            + " it. A node with a newer JDK may have applied it: run client.sh verify",
+                    "The {} at index {} is refused, because this node did not know a time zone, currency or charset in"
+                            + " it when it first read it. A node with a newer JDK may have applied it: run client.sh"
+                            + " verify",
                     format.name(),
                     index);
         }

@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
 import io.balsa.testkit.TestCluster;
@@ -40,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** What a replica makes of a command, a state, a timer or an event does not depend on the tables of its JDK. */
 final class AnyJdkTest {
@@ -288,6 +293,24 @@ final class AnyJdkTest {
     void theCheckBeforeAStartReadsAsTheReplayWill(int level, String zone, boolean wasRefused, boolean isRead) {
         assertThat(machine.encodingOfVersion(1).decodes().inReplay(bookIn(zone), level, wasRefused))
                 .contains(isRead);
+    }
+
+    @Test
+    void aReplicaThatRefusesACommandAgainSaysSoAgain() {
+        KeptEffects effects = machine.keptEffects().orElseThrow();
+        effects.atFormatLevel(FormatLevel.SIXTH);
+        effects.replaysRefusal(true);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.typed.UnknownNameReport");
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            assertThat(applies(bookIn(NEW_ZONE))).isFalse();
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("The Book at index 1 is refused"));
     }
 
     @Test
