@@ -3,6 +3,7 @@ package io.balsa.typed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jsr310.deser.LocalDateDeserializer;
 import io.balsa.machine.SessionMachine.Origin;
@@ -177,6 +178,27 @@ final class ForeignJsonTest {
         byte[] question = new RoutingQuestion(command("Deposit {'wallet':'w','cents':5.0}")).encode();
 
         assertThat(TABLES.query(0L, question, () -> null)).isEqualTo(RoutingQuestion.reply("w"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "day   | java.time.LocalDate     | yyyyMMdd                   | 20300131",
+                "local | java.time.LocalDateTime | yyyy-MM-dd HH:mm:ss        | 2030-01-31 12:00:00",
+                "zoned | java.time.ZonedDateTime | yyyy-MM-dd HH:mm '['VV']'  | 2030-01-31 12:00 [Europe/London]"
+            })
+    void aProgramsOwnPatternStays(String field, Class<?> type, String pattern, String sent) {
+        Codecs own = Codecs.jackson(new SimpleModule() {
+            @Override
+            public void setupModule(SetupContext context) {
+                context.configOverride(type).setFormat(JsonFormat.Value.forPattern(pattern));
+            }
+        });
+        String request = "Any {'" + field + "':'" + sent + "'}";
+
+        assertThat(Meaning.in(ask(tables(own), request)).map(Meaning::request))
+                .contains(command(request).request());
     }
 
     @Test

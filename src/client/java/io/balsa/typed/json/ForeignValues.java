@@ -109,7 +109,7 @@ final class ForeignValues {
         }
     }
 
-    private static final class Dates extends DelegatingDeserializer {
+    private static final class Dates extends StandardForms {
         private final transient UnaryOperator<String> clear;
 
         Dates(JsonDeserializer<?> ofJackson, UnaryOperator<String> clear) {

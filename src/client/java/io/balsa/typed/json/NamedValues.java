@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -32,7 +31,7 @@ import java.util.regex.Pattern;
  * Reads a value that the JDK looks up by its name. The {@link NameLookup} in the attributes of the reader says how;
  * without one, the JDK decides.
  */
-final class NamedValues extends DelegatingDeserializer {
+final class NamedValues extends StandardForms {
     private static final Map<Class<?>, JsonDeserializer<?>> OF_JACKSON = Map.of(
             ZonedDateTime.class, InstantDeserializer.ZONED_DATE_TIME,
             ZoneId.class, JSR310StringParsableDeserializer.ZONE_ID,
