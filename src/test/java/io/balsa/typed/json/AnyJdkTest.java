@@ -15,9 +15,13 @@ import io.balsa.testkit.TestNode;
 import io.balsa.typed.Codec;
 import io.balsa.typed.Codecs;
 import io.balsa.typed.Command;
+import io.balsa.typed.DiskHandlers;
 import io.balsa.typed.Effect;
 import io.balsa.typed.Handlers;
+import io.balsa.typed.Query;
+import io.balsa.typed.Table;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.TypedDiskMachine;
 import io.balsa.typed.TypedMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -85,6 +89,8 @@ final class AnyJdkTest {
 
     record Booked(List<ZonedDateTime> times) {}
 
+    record Last() implements Query<Booked> {}
+
     record Stored(ZonedDateTime at, Map<ZoneId, Long> byZone) {}
 
     private static final class Meetings extends TypedMachine<Booked> {
@@ -107,6 +113,20 @@ final class AnyJdkTest {
             List<ZonedDateTime> all =
                     Stream.concat(booked.times().stream(), Stream.of(book.at())).toList();
             return Effect.persist(new Booked(all)).thenReply(all.size());
+        }
+    }
+
+    private static final class OnDisk extends TypedDiskMachine {
+        private final Table<Integer, Booked> rows = table("rows", Integer.class, Booked.class);
+
+        @Override
+        protected DiskHandlers handlers() {
+            return newHandlers()
+                    .onCommand(Book.class, (store, book) -> {
+                        rows.put(store, 1, new Booked(List.of(book.at())));
+                        return 1;
+                    })
+                    .onQuery(Last.class, (view, last) -> rows.get(view, 1).orElseThrow());
         }
     }
 
@@ -311,6 +331,25 @@ final class AnyJdkTest {
         }
 
         assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("The Book at index 1 is refused"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, +, 2020-07-01T13:00+02:00[Europe/Berlin]", "7, -, 2020-07-01T12:00+01:00[Europe/Berlin]"})
+    void stateOnDiskFollowsTheFormatLevelOfItsSnapshot(int level, char ofNewZone, String stored) {
+        try (TestCluster cluster = TestCluster.of(OnDisk::new)
+                .nodes(1)
+                .setting("raft.format-level", level)
+                .start()) {
+            TestNode node = cluster.leader();
+            assertThat(join(cluster.client().submit(bookIn(NEW_ZONE))).reply()).startsWith(ofNewZone);
+            join(cluster.client().admin().snapshot(node.id()));
+            join(cluster.client().submit(book(BY_OTHER_RULES)));
+            node.crash();
+            node.restart(OnDisk::new);
+
+            assertThat(join(TypedClient.of(cluster.client()).read(new Last())).times())
+                    .hasToString("[" + stored + "]");
+        }
     }
 
     @Test
