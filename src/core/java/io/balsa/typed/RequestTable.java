@@ -285,7 +285,7 @@ final class RequestTable<S> {
                 });
     }
 
-    /** A command is held to the listed names at every format level, so that the replicas agree at the older ones too. */
+    /** A command is held to the listed names at every format level, so that replicas agree at the older ones too. */
     private static NameLookup lookupFor(Explanation json) {
         return json.ofCommand() ? NameLookup.LISTED : NameLookup.HOST;
     }
