@@ -227,7 +227,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         pause();
         if (own instanceof PoisonCommandException poison) {
             servers.shards().firstPoison().complete(new ShardFailure(group, poison));
-            startLater(poison.problem() + ". If it fails again, client.sh diagnose says how to skip the command");
+            startLater(poison.problem() + ". If it fails again, client.sh diagnose says what to do");
         } else if (own instanceof StorageException && own.getCause() instanceof StorageFullException) {
             startLater(own.getMessage());
         } else {

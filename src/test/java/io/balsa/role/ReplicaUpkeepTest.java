@@ -11,6 +11,7 @@ import io.balsa.model.DiskQuota;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.model.SkipCause;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
@@ -170,6 +171,18 @@ final class ReplicaUpkeepTest {
 
         assertThat(skip(9).refusal()).isEmpty();
         assertThat(skip(9).index()).as("a repetition appends nothing").isEqualTo(3);
+    }
+
+    @Test
+    void theAdviceForATimerNamesTheFixedHandlerBeforeTheSkip() {
+        server.tell(new Local.Blocked(3, "it has failed", Optional.of(new SkipCause(3, 7))));
+
+        assertThat(server.status().alarms())
+                .singleElement()
+                .extracting(Alarm::nextStep)
+                .asString()
+                .startsWith("restart the nodes with the handler fixed")
+                .contains("log skip 3");
     }
 
     @Test

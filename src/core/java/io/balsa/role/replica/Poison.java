@@ -127,13 +127,17 @@ final class Poison {
                 : Optional.empty();
     }
 
-    /** The entry shows nothing of a timer, and a new version would begin only after that entry. */
+    /**
+     * The entry shows nothing of a timer, and a new version would begin only after that entry. The fixed handler comes
+     * first, because a skip helps with one timer, and the next timer of that handler makes the nodes exit again.
+     */
     private String nextStepForTimer() {
-        return "run " + node.command("log skip " + index())
+        return "restart the nodes with the handler fixed in the version that runs, which helps all its timers at once."
+                + " Only if you cannot, run " + node.command("log skip " + index())
                 + (node.configuration().formatLevel() >= FormatLevel.SIXTH
-                        ? ", which sets the timer aside until a new version has a fixed handler"
+                        ? ", which sets this one timer aside until a new version has a fixed handler"
                         : " and then skip the next entry that fails, which puts the timer off by a day")
-                + "; or restart the nodes with the handler fixed in the version that runs";
+                + "; each other timer that fails then costs another exit and skip";
     }
 
     private String nextStep() {
