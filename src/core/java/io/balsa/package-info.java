@@ -137,6 +137,8 @@
  *   a state machine throws an exception         machine.replica.PoisonCommands; role.replica.Poison
  *   a state machine gets its next version       role.replica.MachineVersions#raised decides; in machine.version,
  *                                               VersionChanges applies it, SupportedVersions refuses other code
+ *   a shard refuses the key of another          model.OwnKeys in its log; typed.ShardCheck; machine.Routing finds a
+ *                                               key that has moved
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
  *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
  *   a reader gets events                        typed.EventSubscription asks, typed.effect.KeptEvents answers

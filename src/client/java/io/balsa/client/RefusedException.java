@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.model.OwnKeys;
 
 /**
  * The request was refused and not executed. Retrying will not help until the cause is removed, such as a state that has
@@ -23,6 +24,12 @@ public final class RefusedException extends RuntimeException {
                 Outcome.Refusal.UNSUPPORTED,
                 "a node of the cluster is too old for this, has never run, or holds back the format of the others:"
                         + " start and upgrade all nodes, and remove raft.format-level from their configuration");
+    }
+
+    /** Returns the refusal of a key or a lock whose tag belongs to another shard. */
+    @InternalApi
+    public static RefusedException foreignTag() {
+        return new RefusedException(Outcome.Refusal.UNSUPPORTED, OwnKeys.FOREIGN_TAG + "; " + OwnKeys.USE_THE_SET);
     }
 
     /** Returns the kind of the refusal. */

@@ -53,9 +53,11 @@ final class KeyClient {
 
     /** The machine has one status for a command that it does not know yet, and for one with an empty key. */
     private static boolean isTooNew(KvCommand command, Applied applied) {
-        return KvCommand.Kind.levelOf(command) >= FormatLevel.FIFTH
-                && Decoding.trusted(() -> KvReply.decode(applied.reply())).status() == KvReply.Status.MALFORMED
-                && !hasEmptyKey(command);
+        if (KvCommand.Kind.levelOf(command) < FormatLevel.FIFTH) {
+            return false;
+        }
+        KvReply reply = Decoding.trusted(() -> KvReply.decode(applied.reply()));
+        return reply.status() == KvReply.Status.MALFORMED && !reply.isOfForeignTag() && !hasEmptyKey(command);
     }
 
     private static boolean hasEmptyKey(KvCommand command) {
@@ -149,6 +151,9 @@ final class KeyClient {
     /** Decodes a reply. Throws an exception when the machine has refused the command or query. */
     private static KvReply checked(byte[] bytes) {
         KvReply reply = Decoding.trusted(() -> KvReply.decode(bytes));
+        if (reply.isOfForeignTag()) {
+            throw RefusedException.foreignTag();
+        }
         return switch (reply.status()) {
             case OK, NOT_FOUND, MISMATCH -> reply;
             case TOO_LARGE ->

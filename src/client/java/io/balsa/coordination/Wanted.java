@@ -2,6 +2,7 @@ package io.balsa.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.client.RefusedException;
 import io.balsa.lock.LockCommand;
 import io.balsa.lock.LockReply;
 
@@ -35,6 +36,9 @@ record Wanted(LockCommand.Acquire example) {
 
     /** Returns the exception for a reply that neither grants the permits nor says that they are taken. */
     RuntimeException refusal(LockReply reply) {
+        if (reply.equals(LockReply.FOREIGN_TAG)) {
+            return RefusedException.foreignTag();
+        }
         return reply.status() == LockReply.Status.OTHER_LIMIT
                 ? new IllegalArgumentException(name() + " is in use with another number of permits than "
                         + example.limit() + ": use the same number in all programs")

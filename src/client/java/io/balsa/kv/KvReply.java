@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
@@ -13,12 +14,15 @@ import java.util.zip.CRC32C;
 /**
  * A reply of the key-value machine. It is encoded as the status, then the body.
  *
- * @param body depends on the command or query; empty unless the status is {@link Status#OK}
+ * @param body depends on the command or query; meaningless unless the status is {@link Status#OK}
  */
 @LowLevel
 public record KvReply(Status status, byte[] body) {
     /** Encoded replies without a body, one for each status. They are shared. */
     private static final byte[][] WITHOUT_BODY = withoutBody();
+
+    /** The body that says why a command is {@link Status#MALFORMED}. Older clients ignore it. */
+    private static final byte FOREIGN_TAG = 1;
 
     /** The result of a command or query. The numbers are used in encoded replies. */
     public enum Status {
@@ -27,7 +31,7 @@ public record KvReply(Status status, byte[] body) {
         NOT_FOUND(1),
         /** The value is not as expected. */
         MISMATCH(2),
-        /** The bytes are not a command or query of this version, or the key is empty. */
+        /** The bytes are not a command or query of this version, or the key is empty, or its tag is another shard's. */
         MALFORMED(3),
         /** The key is longer than {@link KvCommand#MAX_KEY_BYTES}. */
         TOO_LARGE(4),
@@ -156,6 +160,17 @@ public record KvReply(Status status, byte[] body) {
      */
     public record Written(boolean created, int fingerprint) {
         private static final int BYTES = 1 + Integer.BYTES;
+    }
+
+    /** Returns the reply to a command that would create a key whose tag belongs to another shard. */
+    static KvReply ofForeignTag() {
+        return new KvReply(Status.MALFORMED, new byte[] {FOREIGN_TAG});
+    }
+
+    /** Returns whether the command was refused because the tag of a key belongs to another shard. */
+    @InternalApi
+    public boolean isOfForeignTag() {
+        return status == Status.MALFORMED && body.length == 1 && body[0] == FOREIGN_TAG;
     }
 
     public boolean isOk() {

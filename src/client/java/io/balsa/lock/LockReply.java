@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
@@ -35,7 +36,10 @@ public record LockReply(Status status, long fence, int count) {
         OTHER_LIMIT(5),
         /** The command was sent without a session. */
         NO_SESSION(6),
-        /** The bytes are not a command or query of this version, or a component is not in its range. */
+        /**
+         * The bytes are not a command or query of this version, or a component is not in its range. The count is 1 if
+         * the tag of the name belongs to another shard.
+         */
         MALFORMED(7),
         /** The command was carried out. */
         DONE(8);
@@ -48,6 +52,10 @@ public record LockReply(Status status, long fence, int count) {
             this.number = number;
         }
     }
+
+    /** The reply to an acquisition of a name whose tag belongs to another shard. Older clients ignore the count. */
+    @InternalApi
+    public static final LockReply FOREIGN_TAG = new LockReply(Status.MALFORMED, 0, 1);
 
     static LockReply of(Status status) {
         return new LockReply(status, 0, 0);

@@ -280,6 +280,7 @@ final class EntryCodec {
 
     private static boolean hasSetParts(Decisions decisions) {
         return decisions.allotment().isPresent()
+                || decisions.sharding().ownKeys().isPresent()
                 || !decisions.sharding().removed().isEmpty()
                 || !ShardingCodec.laterLayouts(decisions.sharding()).isEmpty();
     }
@@ -291,9 +292,11 @@ final class EntryCodec {
             ShardingCodec.writeList(decisions.sharding().removed(), ShardingCodec::writeRemoved, out);
         }
         List<ShardLayout> later = ShardingCodec.laterLayouts(decisions.sharding());
-        if (!later.isEmpty()) {
+        Optional<OwnKeys> ownKeys = decisions.sharding().ownKeys();
+        if (!later.isEmpty() || ownKeys.isPresent()) {
             ShardingCodec.writeList(later, ShardingCodec::writeLayout, out);
         }
+        ownKeys.ifPresent(keys -> ShardingCodec.writeList(List.of(keys), ShardingCodec::writeOwnKeys, out));
     }
 
     private static Decisions readDecisions(ByteBuffer in) {
@@ -319,6 +322,8 @@ final class EntryCodec {
         for (ShardLayout later : readIfAny(ShardingCodec::readLayout, in)) {
             sharding = sharding.placing(later);
         }
+        sharding = sharding.owning(
+                readIfAny(ShardingCodec::readOwnKeys, in).stream().findFirst());
         return new Decisions(quotaBytes, generation, restored, skipped, versions, onDisk, sharding, causes, allotment);
     }
 

@@ -42,7 +42,7 @@ public final class FormatLevel {
      */
     public static final int SIXTH = 6;
 
-    /** The level of 1.3.0. */
+    /** The log of a shard has its {@link OwnKeys}, and its state machines refuse the keys of other shards. */
     public static final int SEVENTH = 7;
 
     /** The newest level that this version can read. */

@@ -13,10 +13,15 @@ import java.util.stream.Stream;
  * @param drained in the main group, the members that get no shards
  * @param order in a shard, the order that it carries out
  * @param removed in the main group, the sets that no longer exist
+ * @param ownKeys in a shard from format level 7 on, the keys that it accepts
  */
 @InternalApi
 public record Sharding(
-        List<ShardLayout> layouts, List<NodeId> drained, Optional<ShardOrder> order, List<RemovedSet> removed) {
+        List<ShardLayout> layouts,
+        List<NodeId> drained,
+        Optional<ShardOrder> order,
+        List<RemovedSet> removed,
+        Optional<OwnKeys> ownKeys) {
     public static final Sharding NONE = ofMain(List.of(), List.of());
 
     /** The part of a node's memory and disk that the main group has beside shards. */
@@ -30,12 +35,27 @@ public record Sharding(
         drained = List.copyOf(new TreeSet<>(drained));
     }
 
+    public Sharding(
+            List<ShardLayout> layouts, List<NodeId> drained, Optional<ShardOrder> order, List<RemovedSet> removed) {
+        this(layouts, drained, order, removed, Optional.empty());
+    }
+
     public static Sharding ofMain(List<ShardLayout> layouts, List<NodeId> drained) {
         return new Sharding(layouts, drained, Optional.empty(), List.of());
     }
 
     public static Sharding ofShard(ShardOrder order) {
         return new Sharding(List.of(), List.of(), Optional.of(order), List.of());
+    }
+
+    /** Whether this is the log of a shard. */
+    public boolean isOfShard() {
+        return order.isPresent() || ownKeys.isPresent();
+    }
+
+    /** The same with other keys that the shard accepts. They need format level 7. */
+    public Sharding owning(Optional<OwnKeys> keys) {
+        return new Sharding(layouts, drained, order, removed, keys);
     }
 
     /** Returns the layout of a set; empty until the set is placed. */
@@ -80,7 +100,7 @@ public record Sharding(
 
     /** The same with other layouts and drained members. */
     public Sharding with(List<ShardLayout> otherLayouts, List<NodeId> otherDrained) {
-        return new Sharding(otherLayouts, otherDrained, order, removed);
+        return new Sharding(otherLayouts, otherDrained, order, removed, ownKeys);
     }
 
     /** The same without these sets. */
@@ -90,7 +110,8 @@ public record Sharding(
                 layouts.stream().filter(layout -> !sets.contains(layout.set())).toList(),
                 drained,
                 order,
-                Stream.concat(removed.stream(), more.stream()).toList());
+                Stream.concat(removed.stream(), more.stream()).toList(),
+                ownKeys);
     }
 
     public boolean isRemoved(String set) {

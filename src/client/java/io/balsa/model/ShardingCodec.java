@@ -20,6 +20,9 @@ final class ShardingCodec {
         int bound = 3 * NUMBER
                 + bound(sharding.drained())
                 + sharding.order().map(order -> bound(order.nodes())).orElse(0);
+        bound += sharding.ownKeys()
+                .map(own -> 6 * NUMBER + own.set().name().length())
+                .orElse(0);
         for (RemovedSet removed : sharding.removed()) {
             bound += 4 * NUMBER + removed.set().name().length();
         }
@@ -83,6 +86,15 @@ final class ShardingCodec {
 
     static RemovedSet readRemoved(ByteBuffer in) {
         return new RemovedSet(readSet(in), EntryCodec.readNumber(in) != 0);
+    }
+
+    static void writeOwnKeys(OwnKeys keys, ByteBuffer out) {
+        writeSet(keys.set(), out);
+        EntryCodec.writeNumber(keys.shard(), out);
+    }
+
+    static OwnKeys readOwnKeys(ByteBuffer in) {
+        return new OwnKeys(readSet(in), (int) EntryCodec.readNumber(in));
     }
 
     private static void writeSet(ShardSet set, ByteBuffer out) {

@@ -32,15 +32,31 @@ public sealed interface Request {
      * Queries of the same consistency.
      *
      * @param anyServer whether a server that does not lead may answer
+     * @param marksAllShards whether the client uses {@link io.balsa.model.AllShardsQuery}; false before 1.3.0
      */
     record Query(
-            Consistency consistency, long maxAgeMillis, boolean anyServer, byte[][] queries, Optional<Long> waitMillis)
+            Consistency consistency,
+            long maxAgeMillis,
+            boolean anyServer,
+            byte[][] queries,
+            Optional<Long> waitMillis,
+            boolean marksAllShards)
             implements Request {
         /** No limit on the age. */
         public static final long ANY_AGE = Long.MAX_VALUE;
 
         /** The longest time that a server waits before it answers. */
         public static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
+
+        /** Creates the queries of a client of this version. */
+        public Query(
+                Consistency consistency,
+                long maxAgeMillis,
+                boolean anyServer,
+                byte[][] queries,
+                Optional<Long> waitMillis) {
+            this(consistency, maxAgeMillis, anyServer, queries, waitMillis, true);
+        }
 
         /** Returns linearizable queries that let the leader wait for a change. */
         public static Query waiting(long millis, byte[]... queries) {

@@ -1,12 +1,15 @@
 package io.balsa.typed;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.model.AllShardsQuery;
+import io.balsa.typed.protocol.Explanation;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.WaitingQuery;
 import java.time.Duration;
@@ -53,7 +56,7 @@ public final class EncodedClient {
      * io.balsa.typed.protocol.CutShort}.
      */
     public <R> CompletableFuture<R> submit(byte[] command, Function<Applied, R> decode) {
-        return replyTo(commands.apply(command), false, decode);
+        return replyTo(commands.apply(command), false, first -> unlessWrongShard(true, command, first), decode);
     }
 
     /**
@@ -63,15 +66,18 @@ public final class EncodedClient {
      *     answer to a stashed command for a minute, unless it has arrived here and its room is needed
      */
     public CompletableFuture<Applied> replyTo(CompletionStage<Applied> sent, boolean mayBeRepeated) {
-        return replyTo(sent, mayBeRepeated, applied -> applied);
+        return replyTo(sent, mayBeRepeated, CompletableFuture::completedFuture, applied -> applied);
     }
 
     private <R> CompletableFuture<R> replyTo(
-            CompletionStage<Applied> sent, boolean keepsAnswer, Function<Applied, R> decode) {
+            CompletionStage<Applied> sent,
+            boolean keepsAnswer,
+            Function<Applied, CompletionStage<Applied>> check,
+            Function<Applied, R> decode) {
         CompletableFuture<R> result = client.connection().runtime().newStage();
         sent.thenCompose(first -> StashReply.in(first.reply())
                         .map(stashed -> follow(stashed, result, keepsAnswer))
-                        .orElseGet(() -> CompletableFuture.completedFuture(first)))
+                        .orElseGet(() -> check.apply(first)))
                 .thenApply(decode)
                 .handle((reply, failure) ->
                         failure == null ? result.complete(reply) : result.completeExceptionally(failure));
@@ -95,7 +101,40 @@ public final class EncodedClient {
         });
     }
 
-    /** Returns whether a reply says that the machine cannot read the request. */
+    /**
+     * Passes an answer on, but fails with a {@link RefusedException} if a shard has refused the request for its routing
+     * key. That refusal has the bytes of any other, which older clients know too, so the shard is asked for the reason.
+     */
+    CompletionStage<Applied> unlessWrongShard(boolean isCommand, byte[] request, Applied answer) {
+        if (!isRefusal(answer.reply()) || client.connection().runtime().shard().isEmpty()) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        Consistency consistency = isCommand ? Consistency.LINEARIZABLE : Consistency.STALE; // needs no leader
+        return client.read(new Explanation(isCommand, request).encode(), consistency)
+                .handle((why, failure) -> {
+                    Optional<String> reason = Optional.ofNullable(why)
+                            .flatMap(known -> Explanation.reasonIn(known.reply()))
+                            .filter(Explanation::isOfWrongShard);
+                    if (reason.isPresent()) {
+                        throw new RefusedException(Refusal.UNSUPPORTED, "not applied: " + reason.get());
+                    }
+                    return answer;
+                });
+    }
+
+    /**
+     * Sends one shard its part of a query to all shards. Only a shard that refuses the query gets it again as an {@link
+     * AllShardsQuery}, because older nodes do not know that.
+     */
+    public static CompletionStage<Applied> readAsOneOfAll(
+            byte[] query, Function<byte[], CompletionStage<Applied>> read) {
+        return read.apply(query)
+                .thenCompose(first -> isRefusal(first.reply())
+                        ? read.apply(AllShardsQuery.of(query))
+                        : CompletableFuture.completedFuture(first));
+    }
+
+    /** Returns whether a reply says that the machine cannot read the request, or that it is for another shard. */
     public static boolean isRefusal(byte[] reply) {
         return RequestFormat.refusedBy(reply).isPresent();
     }
@@ -120,6 +159,7 @@ public final class EncodedClient {
                         client,
                         current -> current && !isLast ? WaitingQuery.onlyIfReady(query) : WaitingQuery.of(query),
                         Duration.ofNanos(Math.max(0, end - askedAt)))
+                .thenCompose(applied -> unlessWrongShard(false, query, applied))
                 .thenAccept(applied -> {
                     if (!WaitingQuery.isNotReady(applied.reply())) {
                         result.complete(decode.apply(withCondition(query, applied)));

@@ -43,6 +43,11 @@ final class RoutingKeys {
         return value instanceof Enum<?> constant ? constant.name() : value.toString();
     }
 
+    /** Returns the components that lead to the key of a record; none if it has no key. */
+    static List<Method> pathIn(Class<?> record) {
+        return PATHS.get(record);
+    }
+
     /** @param askingAll how the user asks all shards */
     static String missingIn(Class<?> request, String askingAll) {
         return request.getSimpleName() + " names no shard: mark one of its components with @RoutingKey"
@@ -55,6 +60,9 @@ final class RoutingKeys {
                     .orElseThrow(() -> new IllegalArgumentException(
                             "the routing key " + accessor.getName() + " is null: give it a value"));
         } catch (ReflectiveOperationException e) {
+            if (e.getCause() instanceof Error error) { // no reason to refuse, because other nodes may not get it
+                throw error;
+            }
             throw new IllegalArgumentException("cannot call " + accessor + ": make its record public", e);
         }
     }

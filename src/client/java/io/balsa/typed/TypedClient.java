@@ -35,8 +35,9 @@ import java.util.stream.IntStream;
  * queries, not the state machine. Keep one for each state machine: it frees the replies to stashed commands in batches.
  *
  * <p>Its requests complete as those of a {@link BalsaClient} do. A request that the running version of the state
- * machine cannot read fails with a {@link RefusedException} that says why. A method throws an
- * {@link IllegalArgumentException} when the request cannot be encoded, or would reach its handler as a different value.
+ * machine cannot read, or that reaches a shard other than that of its {@link RoutingKey}, fails with a {@link
+ * RefusedException} that says why. A method throws an {@link IllegalArgumentException} when the request cannot be
+ * encoded, or would reach its handler as a different value.
  */
 public final class TypedClient {
     private final BalsaClient client;
@@ -214,8 +215,8 @@ public final class TypedClient {
         byte[] bytes = format.encode(query);
         return groups.send(
                 bytes.length,
-                all -> all.askAll(group -> group.client()
-                        .read(bytes, consistency)
+                all -> all.askAll(group -> EncodedClient.readAsOneOfAll(
+                                bytes, one -> group.client().read(one, consistency))
                         .thenApply(applied -> reply(format, bytes, applied, false))));
     }
 
@@ -398,6 +399,7 @@ public final class TypedClient {
         RequestFormat<Object, R> format = formatOf(query);
         byte[] bytes = format.encode(query);
         return route(query, bytes, group -> send.apply(group.client(), bytes)
+                .thenCompose(applied -> group.encoded().unlessWrongShard(false, bytes, applied))
                 .thenApply(applied -> reply(format, bytes, applied, false)));
     }
 
@@ -405,6 +407,12 @@ public final class TypedClient {
         Optional<String> version = RequestFormat.refusedBy(applied.reply());
         if (version.isPresent()) {
             throw new RefusedException(Refusal.UNSUPPORTED, whyRefused(format, request, version.get()));
+        }
+        if (BuiltInReplies.isMalformed(applied.reply())) {
+            throw new RefusedException(
+                    isCommand ? Refusal.UNSUPPORTED : Refusal.FAILED_QUERY,
+                    "not applied: this " + format.name() + " has reached the key-value store or the locks, which take"
+                            + " no records; name its state machine with TypedClient.ofSet or with machine(name)");
         }
         try {
             return format.decodeReply(applied.reply());

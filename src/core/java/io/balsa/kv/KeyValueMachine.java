@@ -15,6 +15,7 @@ import io.balsa.machine.codec.SnapshotOutput;
 import io.balsa.machine.codec.StateHash;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
+import io.balsa.model.OwnKeys;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
 import java.io.IOException;
@@ -52,9 +53,12 @@ public final class KeyValueMachine
                 Sized,
                 Holdings,
                 Stored {
+    private static final byte[] FOREIGN_TAG = KvReply.ofForeignTag().encode();
+
     private Placement placement = new Placement.OnHeap(Optional.empty());
     private KvState state = placement.begin();
     private int formatLevel = FormatLevel.FIRST;
+    private Optional<OwnKeys> ownKeys = Optional.empty();
     private long generation;
     private long newestIndex = HostAware.UNKNOWN;
     private long queryTime;
@@ -80,6 +84,12 @@ public final class KeyValueMachine
         state.keepChangesAfter(index);
     }
 
+    @InternalApi
+    @Override
+    public void ownKeys(Optional<OwnKeys> keys) {
+        ownKeys = keys;
+    }
+
     @Override
     public void newestIndex(long index) {
         newestIndex = index;
@@ -100,7 +110,7 @@ public final class KeyValueMachine
     @Override
     public byte[] apply(Origin origin, byte[] bytes) {
         try {
-            byte[] reply = new KvCommands(state, formatLevel).apply(origin, KvCommand.decode(bytes), bytes);
+            byte[] reply = new KvCommands(state, formatLevel, ownKeys).apply(origin, KvCommand.decode(bytes), bytes);
             state.changes().trim(changeBytes);
             return reply;
         } catch (MalformedException e) {
@@ -112,7 +122,8 @@ public final class KeyValueMachine
     @Override
     public boolean isRefusal(byte[] reply) {
         return Arrays.equals(reply, KvReply.bytes(Status.MALFORMED))
-                || Arrays.equals(reply, KvReply.bytes(Status.TOO_LARGE));
+                || Arrays.equals(reply, KvReply.bytes(Status.TOO_LARGE))
+                || Arrays.equals(reply, FOREIGN_TAG);
     }
 
     @Override

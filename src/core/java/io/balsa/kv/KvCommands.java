@@ -5,6 +5,7 @@ import io.balsa.kv.KvCommand.Kind;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.OwnKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -16,8 +17,10 @@ final class KvCommands {
 
     private final KvState state;
     private final int formatLevel;
+    private final Optional<OwnKeys> ownKeys;
 
-    KvCommands(KvState state, int formatLevel) {
+    KvCommands(KvState state, int formatLevel, Optional<OwnKeys> ownKeys) {
+        this.ownKeys = ownKeys;
         this.state = state;
         this.formatLevel = formatLevel;
     }
@@ -32,6 +35,8 @@ final class KvCommands {
         Status fault = Kind.levelOf(command) <= formatLevel ? faultOf(command, origin.session()) : Status.MALFORMED;
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
+        } else if (ownKeys.isPresent() && createsForeignKey(command)) {
+            return KvReply.ofForeignTag().encode();
         }
         return switch (Kind.of(command)) {
             case PUT, PUT_EXPIRING -> written(write(origin, command), encoded);
@@ -44,6 +49,16 @@ final class KvCommands {
             case APPEND -> KvReply.ofNumber(origin.index()).encode();
             case TRANSACTION -> transaction(origin, (KvCommand.Transaction) command, encoded);
         };
+    }
+
+    /** A key that an older version has stored in the wrong shard can still be changed and deleted there. */
+    private boolean createsForeignKey(KvCommand command) {
+        if (command instanceof KvCommand.Transaction transaction) {
+            return transaction.writes().stream().anyMatch(this::createsForeignKey);
+        }
+        return !(command instanceof KvCommand.Delete)
+                && ownKeys.orElseThrow().excludes(command.key())
+                && state.get(command.key()).isEmpty();
     }
 
     private byte[] transaction(Origin origin, KvCommand.Transaction transaction, byte[] encoded) {

@@ -20,10 +20,12 @@ import io.balsa.machine.Sized;
 import io.balsa.machine.Watchable;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
+import io.balsa.model.OwnKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +48,7 @@ public final class LockMachine
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
     private boolean sparesReaders;
+    private Optional<OwnKeys> ownKeys = Optional.empty();
 
     @Override
     public byte[] apply(Origin origin, byte[] command) {
@@ -108,6 +111,12 @@ public final class LockMachine
     @Override
     public void formatLevel(int level, long index) {
         sparesReaders = level >= FormatLevel.SIXTH;
+    }
+
+    @InternalApi
+    @Override
+    public void ownKeys(Optional<OwnKeys> keys) {
+        ownKeys = keys;
     }
 
     @InternalApi
@@ -216,7 +225,7 @@ public final class LockMachine
             return LockReply.of(Status.NO_SESSION);
         }
         if (command instanceof Acquire acquire) {
-            return table.acquire(origin, acquire);
+            return isForeign(origin, acquire) ? LockReply.FOREIGN_TAG : table.acquire(origin, acquire);
         }
         if (command instanceof Release release) {
             return table.find(release.name(), origin.session(), release.owner())
@@ -224,6 +233,13 @@ public final class LockMachine
                     .orElse(LockReply.of(Status.NOT_HELD));
         }
         return announce(origin, (Announce) command);
+    }
+
+    /** An owner that had its claim before the shard knew its keys may still use it. */
+    private boolean isForeign(Origin origin, Acquire acquire) {
+        return ownKeys.isPresent()
+                && ownKeys.get().excludes(acquire.name().getBytes(StandardCharsets.UTF_8))
+                && table.find(acquire.name(), origin.session(), acquire.owner()).isEmpty();
     }
 
     private LockReply release(Origin origin, ReleaseFor release) {

@@ -13,10 +13,12 @@ import java.util.function.Function;
  * @param flaws why values would not come back as they were, each with the field and the next step
  * @param reading names a command, and says why this version cannot read it
  * @param decodes whether this version can read a command; empty if none of its records has that name
+ * @param routing the routing keys of the requests
  */
 @InternalApi
 public record Encoding(
         SortedSet<String> forms,
         List<String> flaws,
         Function<byte[], String> reading,
-        Function<byte[], Optional<Boolean>> decodes) {}
+        Function<byte[], Optional<Boolean>> decodes,
+        Routing routing) {}

@@ -1,7 +1,9 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
+import io.balsa.model.OwnKeys;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A state machine of Balsa's own that exchanges more with its host than commands and queries. It overrides the methods
@@ -31,6 +33,12 @@ public interface HostAware {
      *     after this call, the index of its last entry
      */
     default void generation(long generation, long index) {}
+
+    /**
+     * Sets the keys that the following commands may have; empty if they may have any. Every replica gets this call at
+     * the same place of the log.
+     */
+    default void ownKeys(Optional<OwnKeys> keys) {}
 
     /**
      * Sets the newest index that the sender of the next query can have from this cluster, or {@link #UNKNOWN}. It is

@@ -2,6 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,12 @@ public interface KeptEffects extends Holdings {
 
     /** Sets the format level of the following entries; see {@link HostAware#formatLevel}. */
     void atFormatLevel(int level);
+
+    /** Sets the keys that the following requests may have; see {@link HostAware#ownKeys}. */
+    void owning(Optional<OwnKeys> keys);
+
+    /** Returns the keys that requests may have; empty if they may have any. Any thread may call this. */
+    Optional<OwnKeys> ownKeys();
 
     /** Returns whether there is anything to report. */
     boolean isInUse();

@@ -1,8 +1,10 @@
 package io.balsa.machine;
 
+import io.balsa.InternalApi;
 import io.balsa.machine.codec.SnapshotOutput;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
+import io.balsa.model.OwnKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -92,6 +94,12 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
     @Override
     public void generation(long generation, long index) {
         members.all().forEach(machine -> machine.aware().generation(generation, index));
+    }
+
+    @InternalApi
+    @Override
+    public void ownKeys(Optional<OwnKeys> keys) {
+        members.all().forEach(machine -> machine.aware().ownKeys(keys));
     }
 
     @Override

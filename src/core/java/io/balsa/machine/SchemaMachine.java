@@ -21,7 +21,10 @@ public interface SchemaMachine extends Versioned {
     /** Returns what the codecs of a version that it supports do. Any thread may call this. */
     Encoding encodingOfVersion(int version);
 
-    /** Returns the version that gives this reply to a command that it cannot read; empty for any other reply. */
+    /**
+     * Returns the version that gives this reply to a command that it cannot read, or whose routing key belongs to
+     * another shard; empty for any other reply.
+     */
     OptionalInt versionThatRefused(byte[] reply);
 
     /** Returns what the machine keeps beside its state. It is the same object at each call. */

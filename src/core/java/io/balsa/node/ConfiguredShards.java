@@ -73,7 +73,7 @@ public record ConfiguredShards(NodeConfig config, String classPath) {
             throw type.problem("cannot be used: " + missing);
         });
         judgeTypes(set, guard);
-        MachineCode code = MachineCodes.of(sample);
+        MachineCode code = MachineCodes.ofShard(sample);
         return new GuardedShardMachine(
                 node,
                 factory,

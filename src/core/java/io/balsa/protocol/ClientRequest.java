@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
@@ -119,6 +120,8 @@ public sealed interface ClientRequest extends RaftMessage {
      * @param waitMillis how long the server may wait for a change before it answers, if the state machine knows for
      *     which one; at most {@link #LONGEST_WAIT}. Only for a message with a single query, and for a {@link
      *     WaitingList}. Servers that do not know this field answer at once
+     * @param marksAllShards true if the sender marks the typed queries that it sends to all shards of a set. If it is
+     *     empty, a shard answers a query that does not wait whatever its routing key is
      */
     record Query(
             Target target,
@@ -128,7 +131,8 @@ public sealed interface ClientRequest extends RaftMessage {
             long maxAgeMillis,
             byte[][] queries,
             Optional<Long> waitMillis,
-            Optional<Long> timeoutMillis)
+            Optional<Long> timeoutMillis,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> marksAllShards)
             implements ClientRequest {
         /** No limit on the age. */
         public static final long ANY_AGE = Request.Query.ANY_AGE;
@@ -155,6 +159,27 @@ public sealed interface ClientRequest extends RaftMessage {
                 byte[][] queries,
                 Optional<Long> waitMillis) {
             this(target, request, client, consistency, maxAgeMillis, queries, waitMillis, Optional.empty());
+        }
+
+        public Query(
+                Target target,
+                long request,
+                Client client,
+                Consistency consistency,
+                long maxAgeMillis,
+                byte[][] queries,
+                Optional<Long> waitMillis,
+                Optional<Long> timeoutMillis) {
+            this(
+                    target,
+                    request,
+                    client,
+                    consistency,
+                    maxAgeMillis,
+                    queries,
+                    waitMillis,
+                    timeoutMillis,
+                    Optional.empty());
         }
 
         public Query {

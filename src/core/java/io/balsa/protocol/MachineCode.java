@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Digests;
@@ -17,8 +18,22 @@ import java.util.stream.Stream;
  */
 @InternalApi
 public record MachineCode(List<String> machines, List<MachineVersion> versions, List<Schema> schemas) {
-    /** @param hash of the records of this version, and of how they are written */
-    public record Schema(String machine, int version, long hash) {}
+    /**
+     * @param hash of the records of this version, and of how they are written
+     * @param routingKeys the hash of their routing keys; empty in the main group, and from a node before 1.3.0
+     */
+    public record Schema(
+            String machine,
+            int version,
+            long hash,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> routingKeys) {
+        private boolean agreesWith(Schema other) {
+            return machine.equals(other.machine)
+                    && version == other.version
+                    && hash == other.hash
+                    && (routingKeys.isEmpty() || other.routingKeys.isEmpty() || routingKeys.equals(other.routingKeys));
+        }
+    }
 
     public MachineCode {
         machines = List.copyOf(machines);
@@ -58,6 +73,6 @@ public record MachineCode(List<String> machines, List<MachineVersion> versions, 
                 .findFirst()
                 .map(own -> own.oldest() <= schema.version() && schema.version() <= own.newest())
                 .orElse(schema.version() == 1 && machines.contains(schema.machine()));
-        return supports && !schemas.contains(schema);
+        return supports && schemas.stream().noneMatch(schema::agreesWith);
     }
 }

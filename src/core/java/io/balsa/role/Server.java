@@ -62,7 +62,7 @@ final class Server {
             Hosting hosting,
             Clock clock,
             Supplier<Workers> spawn) {
-        LocalReplica.Code code = LocalReplica.Code.of(environment.machine(), hosting.placement());
+        LocalReplica.Code code = LocalReplica.Code.of(environment.machine(), hosting.placement(), hosting.isShard());
         this.urgency = HostedMachines.of(environment.machine()).urgency();
         this.environment = environment;
         this.view = environment.view();

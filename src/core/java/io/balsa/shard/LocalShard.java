@@ -3,6 +3,7 @@ package io.balsa.shard;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.Allotment;
 import io.balsa.model.NodeId;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.ShardOrder;
 import io.balsa.monitor.RaftEventCounts;
 import io.balsa.protocol.MachineCode;
@@ -123,6 +124,10 @@ final class LocalShard {
     /** The newest order that the folder has saved. No older one will delete the folder. */
     ShardOrder order() {
         return saved.order();
+    }
+
+    OwnKeys ownKeys() {
+        return new OwnKeys(saved.set(), saved.shard());
     }
 
     double share() {

@@ -8,6 +8,7 @@ import io.balsa.model.Allotment;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.Sharding;
 import io.balsa.monitor.ApplyProgress;
@@ -72,6 +73,11 @@ final class ShardReplica implements Placement {
     }
 
     @Override
+    public Optional<OwnKeys> ownKeys() {
+        return Optional.of(host.ownKeys());
+    }
+
+    @Override
     public Optional<QuotaPool> pool(Allotment.Resource resource) {
         return Optional.of(host.pool(resource));
     }
@@ -107,7 +113,8 @@ final class ShardReplica implements Placement {
         boolean isNewer =
                 logged().map(order -> given.revision() > order.revision()).orElse(true);
         return isNewer && node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH
-                ? Optional.of(Sharding.ofShard(given))
+                ? Optional.of(Sharding.ofShard(given)
+                        .owning(node.configuration().decisions().sharding().ownKeys()))
                 : Optional.empty();
     }
 

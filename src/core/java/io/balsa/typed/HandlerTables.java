@@ -3,6 +3,8 @@ package io.balsa.typed;
 import io.balsa.machine.DateUse;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.AllShardsQuery;
+import io.balsa.model.OwnKeys;
 import io.balsa.store.SortedPairs;
 import io.balsa.typed.effect.Action;
 import io.balsa.typed.effect.BoundHandlers;
@@ -83,13 +85,19 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
     }
 
     /** Answers a query of the machine, or one of Balsa's own from the pairs of the effects. */
-    byte[] query(S state, byte[] query, Supplier<? extends SortedPairs> pairs) {
+    byte[] query(S state, byte[] query, Supplier<? extends SortedPairs> pairs, Optional<OwnKeys> own) {
+        return AllShardsQuery.isIn(query)
+                ? answer(state, AllShardsQuery.content(query), pairs, Optional.empty())
+                : answer(state, query, pairs, own);
+    }
+
+    private byte[] answer(S state, byte[] query, Supplier<? extends SortedPairs> pairs, Optional<OwnKeys> keys) {
         if (!EffectRequest.isIn(query)) {
-            return requests.query(state, query);
+            return requests.query(state, query, keys);
         }
         Optional<Explanation> question = Explanation.decode(query);
         if (question.isPresent()) {
-            return Explanation.reply(requests.explain(question.get()));
+            return Explanation.reply(requests.explain(question.get(), keys));
         }
         Optional<RoutingQuestion> routing = RoutingQuestion.decode(query);
         if (routing.isPresent()) {
@@ -100,19 +108,21 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
                 .filter(type -> effects.conditionOf(type).isEmpty())
                 .isPresent()) {
             return WaitingQuery.noCondition();
-        } else if (WaitingQuery.isOnlyIfReady(query) && !conditionOf(query).test(state)) {
+        } else if (WaitingQuery.isOnlyIfReady(query)
+                && !conditionOf(query, keys).test(state)) {
             return WaitingQuery.notReady();
         }
         return EffectRequest.decode(query)
                 .flatMap(own -> EffectState.answer(own, pairs.get(), effects.emits()))
-                .orElseGet(() -> requests.query(state, content));
+                .orElseGet(() -> requests.query(state, content, keys));
     }
 
     /** Returns what a query of the machine waits for. One that has no condition, or is refused, does not wait. */
-    Predicate<S> conditionOf(byte[] query) {
+    Predicate<S> conditionOf(byte[] query, Optional<OwnKeys> own) {
         byte[] content = WaitingQuery.content(query);
         Optional<BiPredicate<S, Object>> condition = requests.typeOf(content).flatMap(effects::conditionOf);
-        Optional<Object> decoded = condition.flatMap(any -> requests.decodeQuery(content));
+        Optional<Object> decoded =
+                condition.flatMap(any -> requests.decodeQuery(content)).filter(read -> ShardCheck.accepts(own, read));
         return state -> decoded.isEmpty() || condition.get().test(state, decoded.get());
     }
 
@@ -120,8 +130,10 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
     abstract static class Bound<S> implements BoundHandlers {
         private final HandlerTables<S> tables;
         private final Class<?> machine;
+        private final Optional<OwnKeys> ownKeys;
 
-        Bound(HandlerTables<S> tables, Class<?> machine) {
+        Bound(HandlerTables<S> tables, Class<?> machine, Optional<OwnKeys> ownKeys) {
+            this.ownKeys = ownKeys;
             this.tables = tables;
             this.machine = machine;
         }
@@ -142,7 +154,7 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
 
         @Override
         public final Handled onCommand(Origin origin, long date, byte[] command) {
-            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date);
+            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date, ownKeys);
             return new Handled(effect.replied(), persisted(effect), RequestFormat.isRefusal(effect.replied()));
         }
 

@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
 import io.balsa.machine.Encoding;
+import io.balsa.machine.Routing;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.OwnKeys;
 import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.json.Verdict;
 import io.balsa.typed.protocol.Explanation;
@@ -12,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -35,9 +39,14 @@ final class RequestTable<S> {
     /** One kind of request with its handler. */
     private record Case<S, Q, R>(
             Class<? extends Q> type, RequestFormat<Q, R> format, Handler<S, Q, R> handler, LossReport losses) {
-        /** Returns the effect with its reply encoded; empty when the request cannot be read. */
-        Optional<Effect<? extends S, byte[]>> handle(S state, byte[] request, Origin origin, long date) {
-            return decode(request).map(decoded -> {
+        /** Returns the effect with its reply encoded; empty when the request cannot be read, or is another shard's. */
+        Optional<Effect<? extends S, byte[]>> handle(
+                S state, byte[] request, Origin origin, long date, Optional<OwnKeys> own) {
+            Optional<Q> readable = decode(request);
+            if (readable.isPresent() && !ShardCheck.accepts(own, readable.get())) {
+                return Optional.empty();
+            }
+            return readable.map(decoded -> {
                 Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin, date);
                 return effect.thenReply(losses.encodeReply(format, effect.replied()));
             });
@@ -143,19 +152,20 @@ final class RequestTable<S> {
                 .flatMap(above -> Stream.concat(Stream.of(above), sealedAbove(above)));
     }
 
-    /** Returns the effect of a command with its reply encoded. A command that cannot be read is refused. */
-    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date) {
-        return handle(state, command, Command.class, origin, date);
+    /** Returns the effect of a command with its reply encoded. An unreadable or foreign one is refused. */
+    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date, Optional<OwnKeys> own) {
+        return handle(state, command, Command.class, origin, date, own);
     }
 
     /** Returns the encoded answer to a query, or its refusal. */
-    byte[] query(S state, byte[] query) {
-        return handle(state, query, Query.class, OF_A_QUERY, 0).replied();
+    byte[] query(S state, byte[] query, Optional<OwnKeys> own) {
+        return handle(state, query, Query.class, OF_A_QUERY, 0, own).replied();
     }
 
-    private Effect<? extends S, byte[]> handle(S state, byte[] request, Class<?> kind, Origin origin, long date) {
+    private Effect<? extends S, byte[]> handle(
+            S state, byte[] request, Class<?> kind, Origin origin, long date, Optional<OwnKeys> own) {
         Optional<Effect<? extends S, byte[]>> effect =
-                find(request, kind).flatMap(known -> known.handle(state, request, origin, date));
+                find(request, kind).flatMap(known -> known.handle(state, request, origin, date, own));
         return effect.orElseGet(() -> Effect.reply(RequestFormat.refusal(version)));
     }
 
@@ -208,7 +218,14 @@ final class RequestTable<S> {
                         .sorted()
                         .toList(),
                 this::whyUnreadable,
-                this::decodes);
+                this::decodes,
+                routing());
+    }
+
+    private Routing routing() {
+        SortedMap<String, Routing.Key> keys = new TreeMap<>();
+        cases.forEach((name, known) -> keys.put(name, ShardCheck.keyOf(known.type())));
+        return new Routing(keys, (command, own) -> decode(command).flatMap(read -> ShardCheck.objection(own, read)));
     }
 
     private Optional<Boolean> decodes(byte[] command) {
@@ -235,8 +252,23 @@ final class RequestTable<S> {
         }
     }
 
-    /** Says why this version cannot read a request, to a client without the records; nothing when it can. */
-    String explain(Explanation question) {
+    /** Says why this version refuses a request; nothing when it does not. */
+    String explain(Explanation question, Optional<OwnKeys> own) {
+        Optional<?> decoded = decode(question);
+        if (decoded.isEmpty()) {
+            return explainUnreadable(question);
+        }
+        return own.flatMap(keys -> ShardCheck.objection(keys, decoded.get())
+                        .map(objection ->
+                                Explanation.ofWrongShard(objection, keys.set().name())))
+                .orElse("");
+    }
+
+    private Optional<?> decode(Explanation question) {
+        return question.ofCommand() ? decode(question.request()) : decodeQuery(question.request());
+    }
+
+    private String explainUnreadable(Explanation question) {
         Class<?> kind = question.ofCommand() ? Command.class : Query.class;
         String noun = question.ofCommand() ? "command" : "query";
         Optional<Case<S, ?, ?>> known = find(question.request(), kind);
@@ -263,10 +295,9 @@ final class RequestTable<S> {
 
     /** Returns the reply to a client that must choose the shard of a request. */
     byte[] route(RoutingQuestion question) {
-        byte[] request = question.about().request();
-        Optional<?> decoded = question.about().ofCommand() ? decode(request) : decodeQuery(request);
+        Optional<?> decoded = decode(question.about());
         if (decoded.isEmpty()) {
-            return Explanation.reply(explain(question.about()));
+            return Explanation.reply(explainUnreadable(question.about()));
         }
         return RoutingKeys.hasOne(decoded.get().getClass())
                 ? RoutingQuestion.reply(RoutingKeys.of(decoded.get()))

@@ -184,7 +184,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     @Override
     protected final byte[] query(byte[] query, StoreView view) {
         StoreCall.hide(view, OF_EFFECTS);
-        return tablesOf(view.version()).query(view, query, () -> effectsIn(view));
+        return tablesOf(view.version()).query(view, query, () -> effectsIn(view), effects.ownKeys());
     }
 
     @Override
@@ -192,7 +192,9 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         StoreCall.hide(view, OF_EFFECTS);
         return EffectRequest.decode(query)
                 .map(own -> effects.isReady(own, effectsIn(view)))
-                .orElseGet(() -> tablesOf(view.version()).conditionOf(query).test(view));
+                .orElseGet(() -> tablesOf(view.version())
+                        .conditionOf(query, effects.ownKeys())
+                        .test(view));
     }
 
     /** A migration that has left a table out fails here, where it can be fixed, and not in some later command. */
@@ -285,7 +287,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     /** Returns the handlers of the running version with a store, and hides the effects in that. */
     private BoundHandlers bound(Store store) {
         StoreCall.hide(store, OF_EFFECTS);
-        return new HandlerTables.Bound<>(tablesOf(store.version()), getClass()) {
+        return new HandlerTables.Bound<>(tablesOf(store.version()), getClass(), effects.ownKeys()) {
             @Override
             StoreView state() {
                 return store;

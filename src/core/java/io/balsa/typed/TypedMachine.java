@@ -14,6 +14,7 @@ import io.balsa.machine.Watchable;
 import io.balsa.machine.codec.SnapshotOutput;
 import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
+import io.balsa.model.OwnKeys;
 import io.balsa.store.PairTree;
 import io.balsa.store.SortedPairs;
 import io.balsa.typed.effect.BoundHandlers;
@@ -144,11 +145,11 @@ public abstract class TypedMachine<S>
 
     @Override
     public final byte[] query(byte[] query) {
-        return running().answer(query, pairs);
+        return running().answer(query, pairs, effects.ownKeys());
     }
 
-    private byte[] answer(byte[] query, SortedPairs ofEffects) {
-        return tables().query(state, query, () -> ofEffects);
+    private byte[] answer(byte[] query, SortedPairs ofEffects, Optional<OwnKeys> own) {
+        return tables().query(state, query, () -> ofEffects, own);
     }
 
     /** Returns the condition of {@link Handlers#readyWhen}. Do not override it: stashed commands and events need it. */
@@ -161,13 +162,13 @@ public abstract class TypedMachine<S>
         }
         IdentityHashMap<TypedMachine<?>, BooleanSupplier> ofVersions = new IdentityHashMap<>(1);
         return () -> ofVersions
-                .computeIfAbsent(running(), version -> version.conditionOf(query))
+                .computeIfAbsent(running(), version -> version.conditionOf(query, effects.ownKeys()))
                 .getAsBoolean();
     }
 
     /** The condition is tested only when the state is another one. */
-    private BooleanSupplier conditionOf(byte[] query) {
-        Predicate<S> condition = tables().conditionOf(query);
+    private BooleanSupplier conditionOf(byte[] query, Optional<OwnKeys> own) {
+        Predicate<S> condition = tables().conditionOf(query, own);
         long[] failedAt = {-1};
         return () -> {
             boolean holds = failedAt[0] != changes && condition.test(state);
@@ -372,7 +373,7 @@ public abstract class TypedMachine<S>
 
     /** Returns the handlers of this object's version with its state, and with the effects of the newest version. */
     private BoundHandlers bound(TypedMachine<?> newest) {
-        return new HandlerTables.Bound<>(tables(), getClass()) {
+        return new HandlerTables.Bound<>(tables(), getClass(), newest.effects.ownKeys()) {
             @Override
             S state() {
                 return state;
@@ -393,7 +394,7 @@ public abstract class TypedMachine<S>
 
     /** Does {@link #bound} with a state that this object does not see. */
     private BoundHandlers forTrial(TypedMachine<?> newest) {
-        return new HandlerTables.Bound<>(tables(), getClass()) {
+        return new HandlerTables.Bound<>(tables(), getClass(), newest.effects.ownKeys()) {
             private S tried = state;
 
             @Override

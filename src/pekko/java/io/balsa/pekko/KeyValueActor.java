@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ConnectionSource;
+import io.balsa.client.RefusedException;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
@@ -86,6 +87,9 @@ public final class KeyValueActor {
             reply = KvReply.decode(applied.reply());
         } catch (MalformedException unknown) {
             throw new IllegalStateException("the reply of the key-value store cannot be read", unknown);
+        }
+        if (reply.isOfForeignTag()) {
+            throw RefusedException.foreignTag();
         }
         return switch (reply.status()) {
             case OK -> Optional.of(reply);

@@ -14,6 +14,7 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.model.Advice;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.Scope;
 import io.balsa.show.Answer;
 import io.balsa.show.Covers;
@@ -363,8 +364,13 @@ final class KeyValueVerbs {
         }
     }
 
+    /** @throws Failure when a shard has refused the tag of a key */
     static KvReply reply(byte[] bytes) {
-        return decoded(() -> KvReply.decode(bytes));
+        KvReply reply = decoded(() -> KvReply.decode(bytes));
+        if (reply.isOfForeignTag()) {
+            throw new Failure(ClientExitCode.REFUSED, OwnKeys.FOREIGN_TAG, Advice.of(OwnKeys.USE_THE_SET));
+        }
+        return reply;
     }
 
     static <T> T decoded(Decoding<T> decoding) {

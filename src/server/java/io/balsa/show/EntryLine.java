@@ -203,6 +203,9 @@ public record EntryLine(
 
     private static String shards(Sharding sharding) {
         return (sharding.layouts().isEmpty() ? "" : ", shards " + sharding.layouts())
-                + sharding.order().map(order -> ", to be on " + order.nodes()).orElse("");
+                + sharding.order().map(order -> ", to be on " + order.nodes()).orElse("")
+                + sharding.ownKeys()
+                        .map(keys -> ", only the keys of " + keys.group())
+                        .orElse("");
     }
 }

@@ -127,7 +127,7 @@ final class ArchitectureTest {
                             "client",
                             "measure",
                             "monitor")),
-            Map.entry("typed", List.of("client", "machine", "store")),
+            Map.entry("typed", List.of("client", "kv", "lock", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "protocol.reply", "typed")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol", "typed")),
             Map.entry(

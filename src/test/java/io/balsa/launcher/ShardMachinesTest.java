@@ -19,6 +19,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.Payload;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
@@ -32,6 +33,7 @@ import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
+import io.balsa.typed.Lots;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -192,6 +195,23 @@ final class ShardMachinesTest {
         applied.close();
 
         assertThat(check(7, running(Orders.class))).contains("s-0: the command at index 1 was applied before");
+    }
+
+    @Test
+    void theCheckAcceptsACommandThatWasRefusedForItsKeyButNoVersionThatMovesTheKey() throws IOException {
+        Sharding owning = Sharding.NONE.owning(Optional.of(new OwnKeys(new ShardSet("s", 100, 3), 0)));
+        run(
+                running(Lots.class),
+                new Payload.Reconfigure(
+                        MEMBERS.atFormatLevel(FormatLevel.SEVENTH).with(Decisions.NONE.with(owning))),
+                new Payload.Command(0, 0, 0, new Lots().encode(new Lots.Open("123456789", "ann"))));
+        AppliedFile applied = new ReplicaFiles(new FileDisk(folder.resolve("n/s-0"))).openApplied(2);
+        applied.refused(2);
+        applied.appliedThrough(2);
+        applied.close();
+
+        check(0, running(Lots.class));
+        assertThat(check(7, running(Lots.Moved.class))).contains("s-0: ", "moves the routing key of Open");
     }
 
     @Test

@@ -46,6 +46,17 @@ final class ShardLayoutTest {
     }
 
     @Test
+    void theKeysOfAShardSurviveTheirEntry() {
+        Sharding owning = Sharding.NONE.owning(Optional.of(new OwnKeys(new ShardSet("accounts", 256, 3), 255)));
+        Payload change = new Payload.Reconfigure(
+                Configuration.NONE.atFormatLevel(FormatLevel.SEVENTH).with(Decisions.NONE.with(owning)));
+
+        byte[] bytes = Entries.of(new LogEntry(new EntryId(1, 1), 0, change)).toByteArray();
+
+        assertThat(Entries.decode(bytes).entry(1).payload()).isEqualTo(change);
+    }
+
+    @Test
     void everyOtherDecisionKeepsTheLayouts() {
         ShardLayout layout = layout("accounts", 2);
 

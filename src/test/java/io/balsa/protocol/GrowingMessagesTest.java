@@ -39,6 +39,8 @@ final class GrowingMessagesTest {
             "Hello.replica.shards.led.0.position",
             "Hello.replica.revision",
             "Hello.replica.schemas",
+            "Hello.replica.schemas.0.routingKeys",
+            "Hello.replica.shards.machines.0.code.schemas.0.routingKeys",
             "Hello.replica.diverged",
             "Hello.replica.skipCauses",
             "Hello.replica.wallMillis",
@@ -63,6 +65,7 @@ final class GrowingMessagesTest {
             "ClientRequest$OpenSession.timeoutMillis",
             "ClientRequest$Query.waitMillis",
             "ClientRequest$Query.timeoutMillis",
+            "ClientRequest$Query.marksAllShards",
             "ClientRequest$Submit.timeoutMillis",
             "Subscription$Deliver.generation",
             "ClientReply$SessionOpened.expireAfterMillis");

@@ -59,7 +59,7 @@ public final class SampleMessages {
             Optional.of(true),
             Optional.of("obstacle"));
     private static final MachineCode CODE =
-            new MachineCode(List.of("bank"), List.of(), List.of(new MachineCode.Schema("bank", 1, 2)));
+            new MachineCode(List.of("bank"), List.of(), List.of(new MachineCode.Schema("bank", 1, 2, Optional.of(3L))));
     private static final Hello.DeclaredShards SHARDS = new Hello.DeclaredShards(
             List.of(new ShardSet("accounts", 12, 3)),
             "east",
@@ -150,7 +150,16 @@ public final class SampleMessages {
                 new ClientRequest.OpenSession(TARGET, 1, client),
                 new ClientRequest.CloseSession(TARGET, 1, client, 2),
                 new ClientRequest.Query(TARGET, 1, client, Consistency.STALE, ClientRequest.Query.ANY_AGE, TWO),
-                new ClientRequest.Query(TARGET, 1, client, Consistency.STALE, 500, TWO),
+                new ClientRequest.Query(
+                        TARGET,
+                        1,
+                        client,
+                        Consistency.STALE,
+                        500,
+                        TWO,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(true)),
                 new ClientRequest.Subscribe(TARGET, 1, client, 5, probe()),
                 new Subscription.Deliver(BYTES, 7, probe(), Optional.of(9L)),
                 new Subscription.Processed(7, probe()));

@@ -3,7 +3,10 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.ShardSet;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.AdminQuestion;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -151,6 +155,44 @@ final class ShardGuardsTest {
 
         target.restartWith(ShardCode.NEWER);
         assertThat(versionAfterAWhile()).isEqualTo(2);
+    }
+
+    @Test
+    void aShardThatMovesToNodesWithAMovedRoutingKeyKeepsItsKeysAndItsVersion() {
+        replicas.forEach(replica -> inZoneOf(replica).restartWith(ShardCode.MOVED_KEY));
+        cluster.load(LONG_ENOUGH);
+        operator.drain(staying, leaving, replicas.get(2));
+        operator.awaitRest();
+
+        replicas.forEach(former -> former.restartWith(ShardCode.MOVED_KEY));
+        cluster.load(LONG_ENOUGH);
+
+        Decisions now = target.inspection(SHARD).orElseThrow().configuration().decisions();
+        assertThat(now.version(Digests.MAIN)).isOne();
+        assertThat(now.sharding().ownKeys()).contains(new OwnKeys(SET, 0));
+    }
+
+    @Test
+    void aShardChecksKeysOnlyAtTheSeventhLevelAndWhenItsReplicasHaveTheSame() {
+        ShardedCluster old = new ShardedCluster(1, 3, SET);
+        old.environment().network().passObjects();
+        ShardedNode last = old.nodes().get(2);
+        last.stayAt(FormatLevel.SIXTH);
+        old.found();
+        Supplier<Configuration> afterAWhile = () -> {
+            old.load(LONG_ENOUGH);
+            return old.nodes().get(0).inspection(SHARD).orElseThrow().configuration();
+        };
+        assertThat(afterAWhile.get().decisions().sharding().ownKeys()).isEmpty();
+
+        last.stayAt(FormatLevel.SEVENTH);
+        last.restartWith(ShardCode.OTHER_KEY);
+        Configuration differing = afterAWhile.get();
+        assertThat(differing.formatLevel()).isEqualTo(FormatLevel.SEVENTH);
+        assertThat(differing.decisions().sharding().ownKeys()).isEmpty();
+
+        last.restartWith(ShardCode.USUAL);
+        assertThat(afterAWhile.get().decisions().sharding().ownKeys()).isPresent();
     }
 
     @Test

@@ -57,6 +57,7 @@ final class UnreadableRequestTest {
                 new RequestTable<Long>(Codecs.jackson()).withQuery(Order.class, (state, order) -> state);
         byte[] request = ("Order " + json.replace('\'', '"')).getBytes(UTF_8);
 
-        assertThat(table.explain(new Explanation(false, request))).endsWith(expected);
+        assertThat(table.explain(new Explanation(false, request), Optional.empty()))
+                .endsWith(expected);
     }
 }

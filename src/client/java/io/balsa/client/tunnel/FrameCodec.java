@@ -138,6 +138,9 @@ final class FrameCodec {
             out.octet(CONSISTENCIES.indexOf(query.consistency())).number(query.maxAgeMillis());
             out.flag(query.anyServer()).list(Arrays.asList(query.queries()), ByteWriter::bytes);
             out.flagged(query.waitMillis(), ByteWriter::number);
+            if (query.marksAllShards()) {
+                out.flag(true);
+            }
             return QUERY;
         } else if (request instanceof Request.OpenSession open) {
             out.flagged(open.expireAfterMillis(), ByteWriter::number);
@@ -216,7 +219,13 @@ final class FrameCodec {
     }
 
     private static Request query(ByteReader<RuntimeException> in) {
-        return new Request.Query(CONSISTENCIES.get(in.octet()), in.number(), in.flag(), blocks(in), millis(in));
+        return new Request.Query(
+                CONSISTENCIES.get(in.octet()),
+                in.number(),
+                in.flag(),
+                blocks(in),
+                millis(in),
+                in.hasMore() && in.flag());
     }
 
     private static ClientReply queried(long id, ByteReader<RuntimeException> in) {

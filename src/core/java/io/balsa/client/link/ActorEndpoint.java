@@ -91,7 +91,8 @@ public final class ActorEndpoint extends Endpoint {
                     query.maxAgeMillis(),
                     query.queries(),
                     query.waitMillis(),
-                    timeoutMillis);
+                    timeoutMillis,
+                    query.marksAllShards() ? Optional.of(true) : Optional.empty());
         } else if (request instanceof Request.OpenSession open) {
             return new ClientRequest.OpenSession(target, number, client, open.expireAfterMillis(), timeoutMillis);
         }

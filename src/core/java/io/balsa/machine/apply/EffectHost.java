@@ -15,10 +15,12 @@ import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
+import io.balsa.model.OwnKeys;
 import io.balsa.protocol.Local;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Gives the typed state machines the date, and tells the raft actor about their timers, waiters and readers. */
 final class EffectHost {
@@ -58,6 +60,10 @@ final class EffectHost {
 
     void formatLevel(int level) {
         machines.forEach(one -> one.effects().atFormatLevel(level));
+    }
+
+    void ownKeys(Optional<OwnKeys> keys) {
+        machines.forEach(one -> one.effects().owning(keys));
     }
 
     void stamp(LogEntry entry, DateStamp stamp) {

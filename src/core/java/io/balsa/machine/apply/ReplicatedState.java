@@ -11,8 +11,10 @@ import io.balsa.machine.session.CommandResult;
 import io.balsa.machine.session.Sessions;
 import io.balsa.machine.version.ReplayCheck;
 import io.balsa.machine.version.VersionChanges;
+import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
 import java.util.Optional;
@@ -68,6 +70,7 @@ final class ReplicatedState {
         ignored.restored(snapshot.last().index());
         store.restore(snapshot, () -> {
             useFormats(snapshot.members().formatLevel(), snapshot.last().index());
+            useKeys(snapshot.members());
             generations.use(snapshot.members().decisions(), snapshot.last().index());
             snapshots.restore(snapshot, versions);
             sessions.use(snapshot.members());
@@ -108,6 +111,7 @@ final class ReplicatedState {
             replies.closed(entry.id());
         } else if (payload instanceof Payload.Reconfigure change) {
             useFormats(change.configuration().formatLevel(), entry.index());
+            useKeys(change.configuration());
             sessions.use(change.configuration());
             poison.applied(entry, change.configuration(), suspend);
             generations.apply(change.configuration().decisions(), entry.index());
@@ -123,6 +127,12 @@ final class ReplicatedState {
         return formatLevel >= FormatLevel.THIRD && machine.group().isPresent()
                 ? Optional.of(open.expireAfterMillis())
                 : Optional.empty();
+    }
+
+    private void useKeys(Configuration configuration) {
+        Optional<OwnKeys> keys = configuration.decisions().sharding().ownKeys();
+        effects.ownKeys(keys);
+        machine.aware().ownKeys(keys);
     }
 
     private void useFormats(int level, long index) {

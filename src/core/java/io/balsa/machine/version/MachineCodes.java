@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -33,12 +34,22 @@ public final class MachineCodes {
 
     /** Asks the state machines, so call it before they run. */
     public static MachineCode of(StateMachine all) {
+        return describe(all, false);
+    }
+
+    /** Does {@link #of} for a shard, where the routing keys count too. */
+    public static MachineCode ofShard(StateMachine all) {
+        return describe(all, true);
+    }
+
+    private static MachineCode describe(StateMachine all, boolean isShard) {
         HostedMachines machines = HostedMachines.of(all);
         List<MachineVersion> versions = SupportedVersions.of(all).machines();
         List<MachineCode.Schema> schemas = new ArrayList<>();
         machines.versioned().forEach((name, hosted) -> hosted.withSchemas().ifPresent(typed -> {
             for (int version = typed.oldestVersion(); version <= typed.newestVersion(); version++) {
-                schemas.add(new MachineCode.Schema(name, version, hash(typed, version)));
+                Optional<Long> keys = isShard ? Optional.of(hashOfKeys(typed, version)) : Optional.empty();
+                schemas.add(new MachineCode.Schema(name, version, hash(typed, version), keys));
             }
         }));
         List<String> names = Stream.concat(
@@ -50,8 +61,16 @@ public final class MachineCodes {
 
     /** Hashes the lines that {@link RecordedSchemas} compares at a start. Nodes exchange it, so it must not change. */
     private static long hash(SchemaMachine machine, int version) {
-        String lines = String.join("\n", machine.schemas(version)) + "\n\n"
-                + String.join("\n", machine.encodingOfVersion(version).forms());
+        return hash(String.join("\n", machine.schemas(version)) + "\n\n"
+                + String.join("\n", machine.encodingOfVersion(version).forms()));
+    }
+
+    private static long hashOfKeys(SchemaMachine machine, int version) {
+        return hash(
+                String.join("\n", machine.encodingOfVersion(version).routing().lines()));
+    }
+
+    private static long hash(String lines) {
         return UUID.nameUUIDFromBytes(lines.getBytes(UTF_8)).getMostSignificantBits();
     }
 

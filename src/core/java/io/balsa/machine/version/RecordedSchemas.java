@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
+import io.balsa.machine.Routing;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.Decisions;
 import io.balsa.protocol.reply.Digests;
@@ -15,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -36,11 +39,33 @@ public final class RecordedSchemas {
 
     private final Map<String, HostedMachine> machines;
 
-    /** @param ofForms whether it stands for the lines that say how the records are written, which older code ignores */
-    private record Version(String machine, int number, boolean ofForms) {
+    /** The routing keys of the code, by machine and version. */
+    private final Map<String, SortedMap<Integer, Routing>> routings = new TreeMap<>();
+
+    /** A kind of lines in the file. Older code ignores the lines that begin with "=" and that it does not know. */
+    private enum Part {
+        RECORDS(""),
+        /** How the records are written. */
+        FORMS("="),
+        /** Only a shard that refuses other keys has these lines. Elsewhere a routing key decides nothing. */
+        ROUTING_KEYS("=@");
+
+        private final String mark;
+
+        Part(String mark) {
+            this.mark = mark;
+        }
+    }
+
+    private record Version(String machine, int number, Part part) {
         /** The beginning of its lines in the file. */
         String prefix() {
-            return (ofForms ? "=" : "") + machine + " " + number + " ";
+            return part.mark + machine + " " + number + " ";
+        }
+
+        boolean isReachedBy(Decisions now) {
+            return number <= now.version(machine)
+                    && (part != Part.ROUTING_KEYS || now.sharding().ownKeys().isPresent());
         }
     }
 
@@ -51,9 +76,13 @@ public final class RecordedSchemas {
         machines.forEach((name, hosted) -> hosted.withSchemas().ifPresent(machine -> {
             for (int number = machine.oldestVersion(); number <= machine.newestVersion(); number++) {
                 Encoding encoding = machine.encodingOfVersion(number);
-                unsaved.put(new Version(name, number, false), machine.schemas(number));
-                unsaved.put(new Version(name, number, true), encoding.forms());
-                flaws.put(new Version(name, number, false), encoding.flaws());
+                unsaved.put(new Version(name, number, Part.RECORDS), machine.schemas(number));
+                unsaved.put(new Version(name, number, Part.FORMS), encoding.forms());
+                unsaved.put(
+                        new Version(name, number, Part.ROUTING_KEYS),
+                        encoding.routing().lines());
+                flaws.put(new Version(name, number, Part.RECORDS), encoding.flaws());
+                routings.computeIfAbsent(name, absent -> new TreeMap<>()).put(number, encoding.routing());
             }
         }));
         flaws.values().removeIf(List::isEmpty);
@@ -71,8 +100,14 @@ public final class RecordedSchemas {
      * @param joins whether the server may get the data of a running cluster
      * @return a warning for each flaw of a version that may run
      * @throws IllegalArgumentException naming the field and the next step
+     * @throws FolderRefusedException when the log is a shard's, and a version that it has not reached moves a key
      */
     public List<String> judgeTypes(Optional<Decisions> reached, boolean joins) {
+        reached.filter(now -> now.sharding().isOfShard())
+                .flatMap(this::movedKey)
+                .ifPresent(moved -> {
+                    throw new FolderRefusedException(moved);
+                });
         List<String> warnings = new ArrayList<>();
         flaws.forEach((version, found) -> {
             int running = reached.map(now -> now.version(version.machine())).orElse(0);
@@ -85,6 +120,25 @@ public final class RecordedSchemas {
             }
         });
         return warnings;
+    }
+
+    /** Says which version after the running ones moves a routing key, with the next step; empty if none does. */
+    public Optional<String> movedKey(Decisions now) {
+        return routings.keySet().stream()
+                .flatMap(machine -> routings.get(machine).tailMap(now.version(machine) + 1).keySet().stream()
+                        .flatMap(version -> movedBy(machine, version, now.version(machine)).stream()))
+                .findFirst();
+    }
+
+    /** Compares with each version from the running one on, because one in between may lack the request or its key. */
+    private Optional<String> movedBy(String machine, int version, int running) {
+        SortedMap<Integer, Routing> versions = routings.get(machine);
+        return versions.subMap(running, version).values().stream()
+                .flatMap(earlier -> versions.get(version).movedFrom(earlier).stream())
+                .findFirst()
+                .map(moved -> "version " + version + " of the state machine " + machine + " moves " + moved
+                        + ", but stored data stays in its shard. Put @RoutingKey back; nothing is lost. For another"
+                        + " key, add a request with a new name, and move the data to a new set");
     }
 
     /** Returns the names of the typed machines that a folder has run, and that are not among these. */
@@ -102,7 +156,9 @@ public final class RecordedSchemas {
                 .map(line -> line.substring(version.prefix().length()))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!before.isEmpty() && !before.equals(now)) {
-            if (declaresWhatHasFailed(version, before, now)) {
+            if (version.part() == Part.ROUTING_KEYS) {
+                throw otherRoutingKeys(version, difference(before, now));
+            } else if (declaresWhatHasFailed(version, before, now)) {
                 return false;
             }
             throw new FolderRefusedException(difference(before, now) + ". So the records of version " + version.number()
@@ -115,6 +171,13 @@ public final class RecordedSchemas {
         return !before.isEmpty() || now.isEmpty();
     }
 
+    private static FolderRefusedException otherRoutingKeys(Version version, String difference) {
+        return new FolderRefusedException(difference + ". So the routing keys of version " + version.number()
+                + " of the state machine " + version.machine() + " have changed, and this shard would accept other"
+                + " commands than before. Put @RoutingKey back; nothing is lost. Only a new version may add or remove"
+                + " a key. If the old code was the wrong one, delete the file shapes-1 in the shard's folder");
+    }
+
     /**
      * Returns whether the code only adds declarations of events or timers, on a folder that is blocked at a failing
      * entry. That change is allowed. A handler that uses an undeclared event or timer throws, so no entry was ever
@@ -124,7 +187,7 @@ public final class RecordedSchemas {
         return files.poisonIndex() != 0
                 && now.containsAll(before)
                 && now.stream()
-                        .filter(line -> !before.contains(line) && !version.ofForms())
+                        .filter(line -> !before.contains(line) && version.part() == Part.RECORDS)
                         .allMatch(line -> line.startsWith("the event ") || line.startsWith("the timer "));
     }
 
@@ -139,7 +202,7 @@ public final class RecordedSchemas {
             return;
         }
         List<Version> reached = unsaved.keySet().stream()
-                .filter(version -> version.number() <= now.version(version.machine()))
+                .filter(version -> version.isReachedBy(now))
                 .toList();
         reached.forEach(version -> unsaved.get(version).forEach(schema -> saved.add(version.prefix() + schema)));
         if (!reached.isEmpty() && files.saveSchemas(saved)) {

@@ -1,8 +1,10 @@
 package io.balsa.machine.version;
 
 import io.balsa.InternalApi;
+import io.balsa.machine.Encoding;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
+import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SchemaMachine;
 import io.balsa.machine.context.ApplierParts;
 import io.balsa.machine.session.CommandResult;
@@ -118,8 +120,14 @@ public final class ReplayCheck {
 
     private String reading(SchemaMachine machine, byte[] command, CommandResult result) {
         int version = machine.versionThatRefused(result.reply()).orElseThrow();
-        return "version " + version + " of " + machine.getClass().getName() + " cannot read "
-                + machine.encodingOfVersion(version).reading().apply(machines.contentOf(command));
+        Encoding encoding = machine.encodingOfVersion(version);
+        byte[] content = machines.contentOf(command);
+        String subject = "version " + version + " of " + machine.getClass().getName();
+        return machine.keptEffects()
+                .flatMap(KeptEffects::ownKeys)
+                .flatMap(own -> encoding.routing().objection().apply(content, own))
+                .map(objection -> subject + " refuses it, because " + objection)
+                .orElseGet(() -> subject + " cannot read " + encoding.reading().apply(content));
     }
 
     /**

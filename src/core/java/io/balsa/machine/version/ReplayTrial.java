@@ -8,6 +8,7 @@ import io.balsa.machine.StateMachine;
 import io.balsa.model.Decisions;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.AppliedFile;
@@ -29,6 +30,8 @@ public final class ReplayTrial implements Consumer<LogEntry> {
     private final List<Long> skipped;
     private final Map<String, Encoding> encodings = new HashMap<>();
 
+    private Optional<OwnKeys> ownKeys = Optional.empty();
+
     /** A repetition of a refused command never reaches the state machine, so the file does not list it. */
     private final Set<Integer> refusedHashes = new HashSet<>();
 
@@ -45,6 +48,7 @@ public final class ReplayTrial implements Consumer<LogEntry> {
     }
 
     private void use(Decisions now) {
+        ownKeys = now.sharding().ownKeys();
         versioned.forEach((name, hosted) -> hosted.withSchemas()
                 .ifPresent(typed -> encodings.put(
                         name, typed.encodingOfVersion(Math.max(typed.oldestVersion(), now.version(name))))));
@@ -65,7 +69,7 @@ public final class ReplayTrial implements Consumer<LogEntry> {
         Encoding encoding = encodings.get(MachineAddress.isIn(command) ? MachineAddress.name(command) : Digests.MAIN);
         Optional<Boolean> decodes =
                 Optional.ofNullable(encoding).flatMap(typed -> typed.decodes().apply(machines.contentOf(command)));
-        if (decodes.equals(Optional.of(true)) && before.wasRefused(index)) {
+        if (decodes.equals(Optional.of(true)) && before.wasRefused(index) && !isForeign(encoding, command)) {
             throw ReplayCheck.wouldApply(index);
         } else if (before.wasRefused(index)) {
             refusedHashes.add(Arrays.hashCode(command));
@@ -76,5 +80,10 @@ public final class ReplayTrial implements Consumer<LogEntry> {
                             + encoding.reading().apply(machines.contentOf(command)),
                     ". If the code is unchanged, a quota or a session has kept that command from it; take a snapshot");
         }
+    }
+
+    private boolean isForeign(Encoding encoding, byte[] command) {
+        return ownKeys.flatMap(own -> encoding.routing().objection().apply(machines.contentOf(command), own))
+                .isPresent();
     }
 }

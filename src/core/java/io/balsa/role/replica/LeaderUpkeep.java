@@ -55,16 +55,20 @@ final class LeaderUpkeep implements Replica.Upkeep {
 
     @Override
     public Optional<Configuration> firstConfiguration(Configuration newest) {
-        return node.log().holdsConfiguration()
+        Optional<Configuration> first = node.log().holdsConfiguration()
                 ? NextGeneration.begin(node, newest)
                 : Optional.of(own.quotas.agreed(own.versions.first(newest)));
+        return first.map(next -> own.versions.withOwnKeys(next, own.placement).orElse(next));
     }
 
     @Override
     public void proceed() {
         Configuration now = node.configuration();
+        Optional<Configuration> withKeys = own.versions.withOwnKeys(now, own.placement);
         if (own.levels.isAheadOf(now)) {
             leader.appendConfiguration(own.quotas.agreed(now.atFormatLevel(own.levels.agreed())));
+        } else if (withKeys.isPresent()) {
+            leader.appendConfiguration(withKeys.get());
         } else {
             own.versions.raised(now, own.placement).ifPresent(leader::appendConfiguration);
         }

@@ -73,9 +73,9 @@ public final class LocalReplica implements Replica {
 
     /** The state machine with what it supports. Create it before the applier starts, because that calls the machine. */
     public record Code(StateMachine machine, MachineCode described, DateUse dateUse, Placement.Factory placement) {
-        public static Code of(StateMachine machine, Placement.Factory placement) {
-
-            return new Code(machine, MachineCodes.of(machine), DateUse.of(machine), placement);
+        public static Code of(StateMachine machine, Placement.Factory placement, boolean isShard) {
+            MachineCode described = isShard ? MachineCodes.ofShard(machine) : MachineCodes.of(machine);
+            return new Code(machine, described, DateUse.of(machine), placement);
         }
     }
 

@@ -6,6 +6,8 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.model.OwnKeys;
+import io.balsa.model.Sharding;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.reply.MachineVersion;
@@ -27,6 +29,11 @@ final class MachineVersions {
 
     /** A server that joins records no schemas before its first entry, so that it can still get the right code. */
     private boolean isBlank;
+
+    /** Whether this server has begun the log with this code, so that no earlier code can have stored any data. */
+    private final boolean isFounder;
+
+    private boolean hasWarnedOfMovedKey;
 
     /** @throws io.balsa.storage.FolderRefusedException when the log has a version that the machines do not support */
     MachineVersions(Node node, PeerReplicas others, FormatLevels levels, LocalReplica.Code code, ReplicaFiles files) {
@@ -50,6 +57,7 @@ final class MachineVersions {
                         node.settings().membership().join())
                 .forEach(warning -> node.logger().warn("{}: {}", node.id(), warning));
         this.isBlank = node.settings().membership().join() && node.log().last().index() == 0;
+        this.isFounder = !isBlank && node.log().last().index() == 0;
         if (!isBlank) {
             schemas.save(decisions);
         }
@@ -113,8 +121,33 @@ final class MachineVersions {
                         members.stream().map(Hello.Replica::versions)))
                 .map(versions -> supported.sharedWith(
                         versions.map(SupportedVersions::new).toList(), now.decisions()))
-                .filter(next -> !next.equals(now.decisions()))
+                .filter(next -> !next.equals(now.decisions()) && keepsRoutingKeys(now.decisions(), placement))
                 .map(now::with);
+    }
+
+    /** A replica that has joined with such code was not refused at its start, because it had no log yet. */
+    private boolean keepsRoutingKeys(Decisions now, Placement placement) {
+        Optional<String> moved = isFounder || placement.ownKeys().isEmpty() ? Optional.empty() : schemas.movedKey(now);
+        if (moved.isPresent() && !hasWarnedOfMovedKey) {
+            hasWarnedOfMovedKey = true;
+            node.logger().warn("{} does not upgrade the shard, because {}", node.id(), moved.get());
+        }
+        return moved.isEmpty();
+    }
+
+    /**
+     * Returns the configuration from which on a shard accepts only its own keys, if that is due. It is not while a
+     * member has other routing keys, because that member would refuse other commands.
+     */
+    Optional<Configuration> withOwnKeys(Configuration now, Placement placement) {
+        Sharding logged = now.decisions().sharding();
+        if (logged.ownKeys().isPresent() || now.formatLevel() < FormatLevel.SEVENTH) {
+            return Optional.empty();
+        }
+        Optional<OwnKeys> keys = placement.ownKeys();
+        return keys.isPresent() && haveOwnRecords(List.of(), others.ofMembers().values())
+                ? Optional.of(now.with(now.decisions().with(logged.owning(keys))))
+                : Optional.empty();
     }
 
     private boolean haveOwnRecords(List<MachineCode> hosts, Collection<Hello.Replica> members) {

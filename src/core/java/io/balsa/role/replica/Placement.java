@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.model.Allotment;
 import io.balsa.model.NodeId;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
@@ -32,6 +33,11 @@ public interface Placement {
 
     /** Returns this group's fixed part of the node's quotas; see {@link Allotment}. */
     double share();
+
+    /** Returns the keys that this group should accept; empty for the main group. */
+    default Optional<OwnKeys> ownKeys() {
+        return Optional.empty();
+    }
 
     /** Returns a quota of this node, if it has or declares shards. */
     default Optional<QuotaPool> pool(Allotment.Resource resource) {

@@ -11,7 +11,7 @@ public interface BoundHandlers {
     /**
      * What the handler of a command has returned.
      *
-     * @param isRefused whether the command could not be read, so that no handler has run
+     * @param isRefused whether the command could not be read or is for another shard, so that no handler has run
      */
     record Handled(byte[] reply, List<Action> actions, boolean isRefused) {}
 

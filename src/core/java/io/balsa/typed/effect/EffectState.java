@@ -9,6 +9,7 @@ import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
 import io.balsa.store.SortedPairs;
 import io.balsa.threads.QueuedLogger;
@@ -314,6 +315,16 @@ public final class EffectState implements KeptEffects {
     @Override
     public void atFormatLevel(int level) {
         host.hasSixthLevel = level >= FormatLevel.SIXTH;
+    }
+
+    @Override
+    public void owning(Optional<OwnKeys> keys) {
+        host.ownKeys = keys;
+    }
+
+    @Override
+    public Optional<OwnKeys> ownKeys() {
+        return host.ownKeys;
     }
 
     @Override

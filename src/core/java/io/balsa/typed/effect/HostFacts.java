@@ -1,5 +1,6 @@
 package io.balsa.typed.effect;
 
+import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
 import java.util.Optional;
 
@@ -15,6 +16,9 @@ final class HostFacts {
 
     /** A state machine without a host has the newest format level. */
     boolean hasSixthLevel = true;
+
+    /** The keys that requests may have. Queries on disk read it on other threads. */
+    volatile Optional<OwnKeys> ownKeys = Optional.empty();
 
     /** The index of the entry that an operator has skipped last, and what has failed there if the log says so. */
     long skipped;

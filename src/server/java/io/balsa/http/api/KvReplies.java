@@ -5,6 +5,7 @@ import io.balsa.coordination.Decoding;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.kv.KvReply;
+import io.balsa.model.OwnKeys;
 import java.util.Optional;
 
 /** Reads the replies of the key-value machine, and turns its refusals into problems. */
@@ -18,6 +19,9 @@ final class KvReplies {
      */
     static KvReply checked(byte[] bytes) {
         KvReply reply = decoded(() -> KvReply.decode(bytes));
+        if (reply.isOfForeignTag()) {
+            throw foreignTag();
+        }
         return switch (reply.status()) {
             case OK -> reply;
             case NOT_FOUND -> throw HttpProblem.of(ProblemType.NO_SUCH_KEY, "there is no such key");
@@ -65,6 +69,11 @@ final class KvReplies {
             throw keyReused(applied);
         }
         return written;
+    }
+
+    /** Returns the problem of a key or a lock whose tag belongs to another shard. */
+    static HttpProblem foreignTag() {
+        return HttpProblem.badRequest(OwnKeys.FOREIGN_TAG + "; " + OwnKeys.USE_THE_SET);
     }
 
     static HttpProblem keyReused(Applied applied) {

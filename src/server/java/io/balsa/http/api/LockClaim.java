@@ -60,7 +60,7 @@ record LockClaim(Gateway gateway, IdempotencyKey key, LockQuery.Await query) {
                                     ProblemType.CONFLICT,
                                     name() + " is in use with another limit; GET /api/v1/locks/" + name()
                                             + " shows it");
-                        default -> throw keyReused();
+                        default -> throw reply.equals(LockReply.FOREIGN_TAG) ? KvReplies.foreignTag() : keyReused();
                     };
                 });
     }

@@ -10,6 +10,7 @@ import io.balsa.show.Answer;
 import io.balsa.show.machine.MachineRefusal.Kind;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
+import io.balsa.typed.EncodedClient;
 import io.balsa.typed.Event;
 import io.balsa.typed.ReaderRequests;
 import io.balsa.typed.Readers;
@@ -68,8 +69,8 @@ public record JsonShards(PerShard<JsonClient> shards) {
 
     /** Asks all shards. The answer has a line for each. */
     public CompletionStage<Answer> readAll(byte[] query, Freshness freshness) {
-        return shards.askAll(shard ->
-                        shard.read(query, freshness).thenCompose(applied -> shard.answer(query, false, applied)))
+        return shards.askAll(shard -> EncodedClient.readAsOneOfAll(query, one -> shard.read(one, freshness))
+                        .thenCompose(applied -> shard.answer(query, false, applied)))
                 .thenApply(answers -> {
                     record Replies(boolean ok, List<Object> shards) {}
                     return Answer.of(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.Connection;
 import io.balsa.client.KeptSession;
+import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.coordination.EventReader;
 import io.balsa.example.Wallets;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -145,6 +147,49 @@ final class TypedSetIT {
         join(firstShard().closeSession(sessionsOfFirstShard().get(0).id()));
         assertThatThrownBy(() -> deposit(wallets.in(lost))).hasCauseInstanceOf(SessionLostException.class);
         assertThat(join(lost.ended())).startsWith("in the shard wallets-0");
+    }
+
+    @EachClientKind
+    void aRequestForAnotherShardOrStateMachineIsRefusedWithTheReason(ClientKind kind) {
+        try (Connection client = kind.open(cluster)) {
+            TypedClient set = TypedClient.ofSet(client, "wallets");
+            TypedClient ofAnn = TypedClient.of(join(client.shards("wallets")).of("ann"));
+            String other = IntStream.range(0, 100)
+                    .mapToObj(number -> "w" + number)
+                    .filter(wallet -> !cluster.shardOf("wallets", wallet).equals(cluster.shardOf("wallets", "ann")))
+                    .findFirst()
+                    .orElseThrow();
+
+            assertRefused(ofAnn.submit(new Deposit(other, 1)), "belongs to " + cluster.shardOf("wallets", other));
+            assertRefused(ofAnn.read(new Wallets.Balance(other)), "TypedClient.ofSet");
+            assertRefused(TypedClient.of(client).submit(new Deposit("ann", 1)), "has reached the key-value store");
+            assertThat(join(ofAnn.submit(new Deposit("ann", 5)))).isEqualTo(5);
+            assertThat(join(set.readAll(new Total()))).containsExactlyInAnyOrder(0L, 0L, 5L);
+            assertThat(join(set.readAll(new Wallets.Balance("ann")))).containsExactlyInAnyOrder(0L, 0L, 5L);
+        }
+    }
+
+    private static void assertRefused(CompletionStage<?> request, String reason) {
+        assertThatThrownBy(() -> join(request))
+                .cause()
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void aShardStillRefusesOtherKeysAfterItHasStartedFromASnapshot() {
+        String other = IntStream.range(0, 100)
+                .mapToObj(number -> "w" + number)
+                .filter(wallet -> !cluster.shardOf("wallets", wallet).equals("wallets-0"))
+                .findFirst()
+                .orElseThrow();
+        deposit(wallets);
+        join(firstShard().admin().snapshot(cluster.nodes().get(0).id()));
+
+        cluster.nodes().get(0).stop();
+        cluster.nodes().get(0).restart();
+
+        assertRefused(TypedClient.of(firstShard()).submit(new Deposit(other, 1)), "not to wallets-0");
     }
 
     private Connection firstShard() {

@@ -11,6 +11,7 @@ import io.balsa.machine.StateMachine;
 import io.balsa.machine.Stored;
 import io.balsa.machine.Watchable;
 import io.balsa.model.Holding;
+import io.balsa.model.OwnKeys;
 import io.balsa.store.FrozenStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -192,6 +193,11 @@ class ObservedMachine<
     @Override
     public void formatLevel(int level, long index) {
         machine.formatLevel(level, index);
+    }
+
+    @Override
+    public void ownKeys(Optional<OwnKeys> keys) {
+        machine.ownKeys(keys);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.balsa.sim.shards;
 
 import io.balsa.machine.Digestible;
 import io.balsa.machine.Encoding;
+import io.balsa.machine.Routing;
 import io.balsa.machine.SchemaMachine;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
@@ -17,10 +18,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
@@ -31,6 +34,10 @@ public enum ShardCode {
     NEWER,
     /** Its version 2 has other records than that of {@link #NEWER}. */
     OTHER_NEWER,
+    /** Its version 2 moves the routing key. */
+    MOVED_KEY,
+    /** Its version 1 has another routing key. */
+    OTHER_KEY,
     /** Its records have changed without a new version. No digest shows that yet. */
     OTHER_RECORDS,
     /** Only the name of its class shows that it is another state machine. */
@@ -55,7 +62,7 @@ public enum ShardCode {
                 set.name(),
                 this == OTHER_CLASS ? "Other" : "Counter",
                 true,
-                MachineCodes.of(new Counter("", histories)));
+                MachineCodes.ofShard(new Counter("", histories)));
         return new ShardMachine() {
             @Override
             public StateMachine create(String group) {
@@ -138,7 +145,7 @@ public enum ShardCode {
 
         @Override
         public int newestVersion() {
-            return ShardCode.this == NEWER || ShardCode.this == OTHER_NEWER ? 2 : 1;
+            return ShardCode.this == NEWER || ShardCode.this == OTHER_NEWER || ShardCode.this == MOVED_KEY ? 2 : 1;
         }
 
         @Override
@@ -152,7 +159,11 @@ public enum ShardCode {
 
         @Override
         public Encoding encodingOfVersion(int version) {
-            return new Encoding(new TreeSet<>(), List.of(), command -> "Add", command -> Optional.of(true));
+            Routing.Key key = ShardCode.this == (version == 1 ? OTHER_KEY : MOVED_KEY)
+                    ? new Routing.Key(List.of("bank"), Set.of("account"))
+                    : new Routing.Key(List.of("account"), Set.of("bank"));
+            Routing routing = new Routing(new TreeMap<>(Map.of("Add", key)), (command, own) -> Optional.empty());
+            return new Encoding(new TreeSet<>(), List.of(), command -> "Add", command -> Optional.of(true), routing);
         }
 
         @Override

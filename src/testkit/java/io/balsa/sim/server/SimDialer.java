@@ -179,6 +179,7 @@ public final class SimDialer implements Dialer {
                 query.maxAgeMillis(),
                 query.queries(),
                 query.waitMillis(),
-                query.timeoutMillis());
+                query.timeoutMillis(),
+                query.marksAllShards());
     }
 }
