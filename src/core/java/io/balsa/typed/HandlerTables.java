@@ -86,15 +86,13 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
 
     /** Answers a query of the machine, or one of Balsa's own from the pairs of the effects. */
     byte[] query(S state, byte[] query, Supplier<? extends SortedPairs> pairs, Optional<OwnKeys> own) {
-        return AllShardsQuery.isIn(query)
-                ? answer(state, AllShardsQuery.content(query), pairs, Optional.empty())
-                : answer(state, query, pairs, own);
+        byte[] content = AllShardsQuery.content(query);
+        return EffectRequest.isIn(content)
+                ? answerOwn(state, content, pairs, own)
+                : requests.query(state, content, AllShardsQuery.isIn(query) ? Optional.empty() : own);
     }
 
-    private byte[] answer(S state, byte[] query, Supplier<? extends SortedPairs> pairs, Optional<OwnKeys> keys) {
-        if (!EffectRequest.isIn(query)) {
-            return requests.query(state, query, keys);
-        }
+    private byte[] answerOwn(S state, byte[] query, Supplier<? extends SortedPairs> pairs, Optional<OwnKeys> keys) {
         Optional<Explanation> question = Explanation.decode(query);
         if (question.isPresent()) {
             return Explanation.reply(requests.explain(question.get(), keys));

@@ -116,7 +116,8 @@ final class OwnKeysTest {
                 .asString(UTF_8)
                 .isEqualTo("+true");
         assertThat(lots.state().lots()).containsExactly(FOREIGN, OWN);
-        assertThat(ask(new Explanation(true, foreign).encode()))
+        assertThat(ask(new Explanation(true, foreign).encode(), Optional.empty(), Optional.empty()))
+                .as("an older client learns the reason too")
                 .asString(UTF_8)
                 .contains("the routing key id of this Open belongs to lots-55", "--set lots");
         assertThat(apply(lots.encode(new Lots.Clear())))
