@@ -9,8 +9,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Reads the {@link RoutingKey} of a request. */
+/** Reads the {@link RoutingKey} of a request. The client and each replica do that, so it allocates little. */
 final class RoutingKeys {
+    private static final Object[] NO_ARGUMENTS = {};
+
     /** The types whose text is the same in every program, for ever. */
     private static final Set<Class<?>> PLAIN =
             Set.of(String.class, int.class, Integer.class, long.class, Long.class, UUID.class);
@@ -37,8 +39,8 @@ final class RoutingKeys {
             throw new IllegalArgumentException(missingIn(request.getClass(), "readAll"));
         }
         Object value = request;
-        for (Method accessor : path) {
-            value = read(accessor, value);
+        for (int step = 0; step < path.size(); step++) {
+            value = read(path.get(step), value);
         }
         return value instanceof Enum<?> constant ? constant.name() : value.toString();
     }
@@ -56,9 +58,12 @@ final class RoutingKeys {
 
     private static Object read(Method accessor, Object record) {
         try {
-            return Optional.ofNullable(accessor.invoke(record))
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "the routing key " + accessor.getName() + " is null: give it a value"));
+            Object value = accessor.invoke(record, NO_ARGUMENTS);
+            if (value == null) {
+                throw new IllegalArgumentException(
+                        "the routing key " + accessor.getName() + " is null: give it a value");
+            }
+            return value;
         } catch (ReflectiveOperationException e) {
             if (e.getCause() instanceof Error error) { // no reason to refuse, because other nodes may not get it
                 throw error;
