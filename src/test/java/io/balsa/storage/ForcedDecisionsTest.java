@@ -9,7 +9,11 @@ import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.Payload;
+import io.balsa.model.ShardOrder;
+import io.balsa.model.ShardSet;
+import io.balsa.model.Sharding;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.offline.Backup;
 import io.balsa.storage.offline.FolderCheck;
@@ -17,6 +21,7 @@ import io.balsa.storage.offline.ForcedConfiguration;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A forced configuration keeps the decisions of the old log, and asks the first leader for a generation. */
@@ -50,6 +55,18 @@ final class ForcedDecisionsTest {
         assertThat(ForcedConfiguration.restore(backup, first, options("node-1"), FOURTH))
                 .isEqualTo(ForcedConfiguration.restore(backup, second, options("node-2"), FOURTH));
         assertThat(newest(first)).isEqualTo(newest(second)).isEqualTo(FOURTH.with(OLD.afterRestore()));
+    }
+
+    @Test
+    void aShardThatIsPlacedAnewKeepsItsKeys() throws IOException {
+        Optional<OwnKeys> keys = Optional.of(new OwnKeys(new ShardSet("lots", 4, 3), 2));
+        Sharding placed = Sharding.ofShard(new ShardOrder(0, List.of(NodeId.of("node-1"))));
+        Configuration seventh = MEMBERS.atFormatLevel(FormatLevel.SEVENTH);
+        logWith(seventh.with(OLD.with(Sharding.NONE.owning(keys))));
+
+        ForcedConfiguration.recover(disk, TestFolder.OPTIONS, seventh.with(Decisions.NONE.with(placed)));
+
+        assertThat(newest(disk).decisions().sharding()).isEqualTo(placed.owning(keys));
     }
 
     @Test

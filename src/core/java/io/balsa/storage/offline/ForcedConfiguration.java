@@ -101,8 +101,9 @@ public final class ForcedConfiguration {
         Configuration old = newest.orElse(Configuration.NONE);
         int level = Math.max(old.formatLevel(), wanted.formatLevel());
         Sharding placed = wanted.decisions().sharding();
-        Decisions kept =
-                placed.equals(Sharding.NONE) ? old.decisions() : old.decisions().with(placed);
+        Decisions kept = placed.equals(Sharding.NONE)
+                ? old.decisions()
+                : old.decisions().with(placed.owning(old.decisions().sharding().ownKeys()));
         return wanted.atFormatLevel(level).with(level < FormatLevel.FOURTH ? Decisions.NONE : kept.afterRestore());
     }
 
