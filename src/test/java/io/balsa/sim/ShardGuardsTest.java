@@ -191,6 +191,13 @@ final class ShardGuardsTest {
         assertThat(differing.formatLevel()).isEqualTo(FormatLevel.SEVENTH);
         assertThat(differing.decisions().sharding().ownKeys()).isEmpty();
 
+        last.kill();
+        old.nodes().subList(0, 2).forEach(node -> node.restartWith(ShardCode.USUAL));
+        old.awaitServed(List.of(SHARD));
+        assertThat(afterAWhile.get().decisions().sharding().ownKeys())
+                .as("the new leader has not heard the replica with other keys")
+                .isEmpty();
+
         last.restartWith(ShardCode.USUAL);
         assertThat(afterAWhile.get().decisions().sharding().ownKeys()).isPresent();
     }

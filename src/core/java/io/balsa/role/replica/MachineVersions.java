@@ -137,7 +137,7 @@ final class MachineVersions {
 
     /**
      * Returns the configuration from which on a shard accepts only its own keys, if that is due. It is not while a
-     * member has other routing keys, because that member would refuse other commands.
+     * member has other routing keys, because that member would refuse other commands. A silent member may have them.
      */
     Optional<Configuration> withOwnKeys(Configuration now, Placement placement) {
         Sharding logged = now.decisions().sharding();
@@ -145,7 +145,10 @@ final class MachineVersions {
             return Optional.empty();
         }
         Optional<OwnKeys> keys = placement.ownKeys();
-        return keys.isPresent() && haveOwnRecords(List.of(), others.ofMembers().values())
+        if (keys.isEmpty() || levels.agreed() < now.formatLevel()) {
+            return Optional.empty();
+        }
+        return haveOwnRecords(List.of(), others.ofMembers().values())
                 ? Optional.of(now.with(now.decisions().with(logged.owning(keys))))
                 : Optional.empty();
     }
