@@ -114,6 +114,13 @@ public record Sharding(
                 ownKeys);
     }
 
+    /** Names the keys only if there are any. A restore hashes this text, and 1.2.0 must get the same hash. */
+    @Override
+    public String toString() {
+        return "Sharding[layouts=" + layouts + ", drained=" + drained + ", order=" + order + ", removed=" + removed
+                + ownKeys.map(keys -> ", ownKeys=" + keys).orElse("") + "]";
+    }
+
     public boolean isRemoved(String set) {
         return removed.stream().anyMatch(one -> one.set().name().equals(set));
     }

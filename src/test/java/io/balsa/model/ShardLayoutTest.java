@@ -56,6 +56,13 @@ final class ShardLayoutTest {
         assertThat(Entries.decode(bytes).entry(1).payload()).isEqualTo(change);
     }
 
+    /** A restore hashes this text, and nodes whose hashes differ refuse each other. */
+    @Test
+    void shardsWithoutKeysHaveTheTextOfTheLastRelease() {
+        assertThat(Sharding.ofMain(List.of(), List.of(NodeId.of("n1"))))
+                .hasToString("Sharding[layouts=[], drained=[n1], order=Optional.empty, removed=[]]");
+    }
+
     @Test
     void everyOtherDecisionKeepsTheLayouts() {
         ShardLayout layout = layout("accounts", 2);
