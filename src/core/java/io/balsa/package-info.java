@@ -138,6 +138,8 @@
  *   a state machine throws an exception         machine.replica.PoisonCommands; role.replica.Poison
  *   a state machine gets its next version       role.replica.MachineVersions#raised decides; in machine.version,
  *                                               VersionChanges applies it, SupportedVersions refuses other code
+ *   a shard refuses the key of another          model.OwnKeys in its log; typed.ShardCheck; machine.Routing finds a
+ *                                               key that has moved
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
  *   all JDKs read a command alike               typed.json.NameLookup, typed.json.NamedValues
  *   a date in foreign JSON is understood        show.machine.JsonMeanings asks; typed.json.ForeignValues has the rules

@@ -44,7 +44,8 @@ public final class FormatLevel {
 
     /**
      * Typed state machines read the time zones, currencies and charsets in a command by fixed lists, and a time with
-     * the offset that it has, whatever their JDK knows.
+     * the offset that it has, whatever their JDK knows. The log of a shard has its {@link OwnKeys}, and its state
+     * machines refuse the keys of other shards.
      */
     public static final int SEVENTH = 7;
 

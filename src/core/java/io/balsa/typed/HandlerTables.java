@@ -3,6 +3,8 @@ package io.balsa.typed;
 import io.balsa.machine.DateUse;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.AllShardsQuery;
+import io.balsa.model.OwnKeys;
 import io.balsa.store.SortedPairs;
 import io.balsa.typed.effect.Action;
 import io.balsa.typed.effect.BoundHandlers;
@@ -86,13 +88,17 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
     }
 
     /** Answers a query of the machine, or one of Balsa's own from the pairs of the effects. */
-    byte[] query(S state, byte[] query, Supplier<? extends SortedPairs> pairs) {
-        if (!EffectRequest.isIn(query)) {
-            return requests.query(state, query);
-        }
+    byte[] query(S state, byte[] query, Supplier<? extends SortedPairs> pairs, Optional<OwnKeys> own) {
+        byte[] content = AllShardsQuery.content(query);
+        return EffectRequest.isIn(content)
+                ? answerOwn(state, content, pairs, own)
+                : requests.query(state, content, AllShardsQuery.isIn(query) ? Optional.empty() : own);
+    }
+
+    private byte[] answerOwn(S state, byte[] query, Supplier<? extends SortedPairs> pairs, Optional<OwnKeys> keys) {
         Optional<Explanation> question = Explanation.decode(query);
         if (question.isPresent()) {
-            return Explanation.reply(requests.explain(question.get()));
+            return Explanation.reply(requests.explain(question.get(), keys));
         }
         Optional<RoutingQuestion> routing = RoutingQuestion.decode(query);
         if (routing.isPresent()) {
@@ -111,23 +117,25 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
                 .filter(type -> effects.conditionOf(type).isEmpty())
                 .isPresent()) {
             return WaitingQuery.noCondition();
-        } else if (WaitingQuery.isOnlyIfReady(query) && !conditionOf(query).test(state)) {
+        } else if (WaitingQuery.isOnlyIfReady(query)
+                && !conditionOf(query, keys).test(state)) {
             return WaitingQuery.notReady();
         }
         return EffectRequest.decode(query)
                 .flatMap(own -> EffectState.answer(own, pairs.get(), effects.emits()))
-                .orElseGet(() -> requests.query(state, content));
+                .orElseGet(() -> requests.query(state, content, keys));
     }
 
     private byte[] withMeaning(Explanation json, Function<JsonQuestion.Meaning, byte[]> reply) {
-        return requests.meaningOf(json).map(reply).orElseGet(() -> Explanation.reply(requests.explain(json)));
+        return requests.meaningOf(json).map(reply).orElseGet(() -> Explanation.reply(requests.explain(json, Optional.empty())));
     }
 
     /** Returns what a query of the machine waits for. One that has no condition, or is refused, does not wait. */
-    Predicate<S> conditionOf(byte[] query) {
+    Predicate<S> conditionOf(byte[] query, Optional<OwnKeys> own) {
         byte[] content = WaitingQuery.content(query);
         Optional<BiPredicate<S, Object>> condition = requests.typeOf(content).flatMap(effects::conditionOf);
-        Optional<Object> decoded = condition.flatMap(any -> requests.decodeQuery(content));
+        Optional<Object> decoded =
+                condition.flatMap(any -> requests.decodeQuery(content)).filter(read -> ShardCheck.accepts(own, read));
         return state -> decoded.isEmpty() || condition.get().test(state, decoded.get());
     }
 
@@ -136,11 +144,13 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
         private final HandlerTables<S> tables;
         private final Class<?> machine;
         private final NameLookup lookup;
+        private final Optional<OwnKeys> ownKeys;
 
-        Bound(HandlerTables<S> tables, Class<?> machine, NameLookup lookup) {
+        Bound(HandlerTables<S> tables, Class<?> machine, EffectState effects) {
             this.tables = tables;
             this.machine = machine;
-            this.lookup = lookup;
+            this.lookup = effects.nameLookup();
+            this.ownKeys = effects.ownKeys();
         }
 
         abstract S state();
@@ -159,7 +169,7 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
 
         @Override
         public final Handled onCommand(Origin origin, long date, byte[] command) {
-            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date, lookup);
+            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date, lookup, ownKeys);
             return new Handled(effect.replied(), persisted(effect), RequestFormat.isRefusal(effect.replied()));
         }
 

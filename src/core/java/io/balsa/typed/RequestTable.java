@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
 import io.balsa.machine.Encoding;
+import io.balsa.machine.Routing;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.OwnKeys;
 import io.balsa.typed.effect.EffectState;
 import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.UnreadableRequest;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -39,10 +43,14 @@ final class RequestTable<S> {
     /** One kind of request with its handler. */
     private record Case<S, Q, R>(
             Class<? extends Q> type, RequestFormat<Q, R> format, Handler<S, Q, R> handler, LossReport losses) {
-        /** Returns the effect with its reply encoded; empty when the request cannot be read. */
+        /** Returns the effect with its reply encoded; empty when the request cannot be read, or is another shard's. */
         Optional<Effect<? extends S, byte[]>> handle(
-                S state, byte[] request, Origin origin, long date, NameLookup lookup) {
-            return decode(request, lookup).map(decoded -> {
+                S state, byte[] request, Origin origin, long date, NameLookup lookup, Optional<OwnKeys> own) {
+            Optional<Q> readable = decode(request, lookup);
+            if (readable.isPresent() && !ShardCheck.accepts(own, readable.get())) {
+                return Optional.empty();
+            }
+            return readable.map(decoded -> {
                 Effect<? extends S, ? extends R> effect = handler.apply(state, decoded, origin, date);
                 return effect.thenReply(losses.encodeReply(format, effect.replied()));
             });
@@ -148,24 +156,25 @@ final class RequestTable<S> {
                 .flatMap(above -> Stream.concat(Stream.of(above), sealedAbove(above)));
     }
 
-    /** Returns the effect of a command with its reply encoded. A command that cannot be read is refused. */
-    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date, NameLookup lookup) {
-        return handle(state, command, Command.class, origin, date, lookup);
+    /** Returns the effect of a command with its reply encoded. An unreadable or foreign one is refused. */
+    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date, NameLookup lookup, Optional<OwnKeys> own) {
+        Optional<Case<S, ?, ?>> found = find(command, Command.class);
+        Optional<Effect<? extends S, byte[]>> effect =
+                found.flatMap(known -> known.handle(state, command, origin, date, lookup, own));
+        if (effect.isEmpty() && found.isPresent() && lookup != NameLookup.LISTED) {
+            unknownNames.refused(found.get().format(), command, origin.index());
+        }
+        return orRefusal(effect);
     }
 
     /** Returns the encoded answer to a query, or its refusal. */
-    byte[] query(S state, byte[] query) {
-        return handle(state, query, Query.class, OF_A_QUERY, 0, NameLookup.HOST).replied();
+    byte[] query(S state, byte[] query, Optional<OwnKeys> own) {
+        return orRefusal(find(query, Query.class)
+                        .flatMap(known -> known.handle(state, query, OF_A_QUERY, 0, NameLookup.HOST, own)))
+                .replied();
     }
 
-    private Effect<? extends S, byte[]> handle(
-            S state, byte[] request, Class<?> kind, Origin origin, long date, NameLookup lookup) {
-        Optional<Case<S, ?, ?>> found = find(request, kind);
-        Optional<Effect<? extends S, byte[]>> effect =
-                found.flatMap(known -> known.handle(state, request, origin, date, lookup));
-        if (effect.isEmpty() && found.isPresent() && kind == Command.class && lookup != NameLookup.LISTED) {
-            unknownNames.refused(found.get().format(), request, origin.index());
-        }
+    private Effect<? extends S, byte[]> orRefusal(Optional<Effect<? extends S, byte[]>> effect) {
         return effect.orElseGet(() -> Effect.reply(RequestFormat.refusal(version)));
     }
 
@@ -222,7 +231,14 @@ final class RequestTable<S> {
                         .sorted()
                         .toList(),
                 this::whyUnreadable,
-                this::decodes);
+                this::decodes,
+                routing());
+    }
+
+    private Routing routing() {
+        SortedMap<String, Routing.Key> keys = new TreeMap<>();
+        cases.forEach((name, known) -> keys.put(name, ShardCheck.keyOf(known.type())));
+        return new Routing(keys, (command, own) -> decode(command).flatMap(read -> ShardCheck.objection(own, read)));
     }
 
     private Optional<Boolean> decodes(byte[] command, int formatLevel, boolean wasRefused) {
@@ -244,8 +260,24 @@ final class RequestTable<S> {
         }
     }
 
-    /** Says why this version cannot read a request, to a client without the records; nothing when it can. */
-    String explain(Explanation question) {
+    /** Says why this version refuses a request; nothing when it does not. */
+    String explain(Explanation question, Optional<OwnKeys> own) {
+        String unreadable = explainUnreadable(question);
+        Optional<?> decoded = decode(question);
+        if (!unreadable.isEmpty() || decoded.isEmpty()) {
+            return unreadable;
+        }
+        return own.flatMap(keys -> ShardCheck.objection(keys, decoded.get())
+                        .map(objection ->
+                                Explanation.ofWrongShard(objection, keys.set().name())))
+                .orElse("");
+    }
+
+    private Optional<?> decode(Explanation question) {
+        return question.ofCommand() ? decode(question.request()) : decodeQuery(question.request());
+    }
+
+    private String explainUnreadable(Explanation question) {
         Class<?> kind = question.ofCommand() ? Command.class : Query.class;
         String noun = question.ofCommand() ? "command" : "query";
         Optional<Case<S, ?, ?>> known = find(question.request(), kind);
@@ -292,10 +324,9 @@ final class RequestTable<S> {
 
     /** Returns the reply to a client that must choose the shard of a request. */
     byte[] route(RoutingQuestion question) {
-        byte[] request = question.about().request();
-        Optional<?> decoded = question.about().ofCommand() ? decode(request) : decodeQuery(request);
+        Optional<?> decoded = decode(question.about());
         if (decoded.isEmpty()) {
-            return Explanation.reply(explain(question.about()));
+            return Explanation.reply(explainUnreadable(question.about()));
         }
         return RoutingKeys.hasOne(decoded.get().getClass())
                 ? RoutingQuestion.reply(RoutingKeys.of(decoded.get()))

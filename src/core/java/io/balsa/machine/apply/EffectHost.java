@@ -16,10 +16,12 @@ import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
+import io.balsa.model.OwnKeys;
 import io.balsa.protocol.Local;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Gives the typed state machines the date, and tells the raft actor about their timers, waiters and readers. */
@@ -70,6 +72,10 @@ final class EffectHost {
         } finally {
             machines.forEach(one -> one.effects().replaysRefusal(false));
         }
+    }
+
+    void ownKeys(Optional<OwnKeys> keys) {
+        machines.forEach(one -> one.effects().owning(keys));
     }
 
     void stamp(LogEntry entry, DateStamp stamp) {

@@ -9,6 +9,7 @@ import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
 import io.balsa.store.SortedPairs;
 import io.balsa.threads.QueuedLogger;
@@ -337,6 +338,16 @@ public final class EffectState implements KeptEffects {
             return NameLookup.LISTED;
         }
         return wasRefused ? NameLookup.NONE : NameLookup.HOST;
+    }
+
+    @Override
+    public void owning(Optional<OwnKeys> keys) {
+        host.ownKeys = keys;
+    }
+
+    @Override
+    public Optional<OwnKeys> ownKeys() {
+        return host.ownKeys;
     }
 
     @Override

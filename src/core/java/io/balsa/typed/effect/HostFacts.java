@@ -1,6 +1,7 @@
 package io.balsa.typed.effect;
 
 import io.balsa.model.FormatLevel;
+import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
 import java.util.Optional;
 
@@ -22,6 +23,9 @@ final class HostFacts {
 
     /** Whether this node refused the current command before its restart. */
     boolean isRefusedAgain;
+
+    /** The keys that requests may have. Queries on disk read it on other threads. */
+    volatile Optional<OwnKeys> ownKeys = Optional.empty();
 
     /** The index of the entry that an operator has skipped last, and what has failed there if the log says so. */
     long skipped;
