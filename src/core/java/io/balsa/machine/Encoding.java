@@ -16,7 +16,12 @@ import java.util.function.Function;
  * @param routing the routing keys of the requests
  */
 @InternalApi
-public record Encoding(SortedSet<String> forms, List<String> flaws, Function<byte[], String> reading, Decodes decodes, Routing routing) {
+public record Encoding(
+        SortedSet<String> forms,
+        List<String> flaws,
+        Function<byte[], String> reading,
+        Decodes decodes,
+        Routing routing) {
     /** Reads a command without applying it. */
     @InternalApi
     public interface Decodes {

@@ -127,7 +127,9 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
     }
 
     private byte[] withMeaning(Explanation json, Function<JsonQuestion.Meaning, byte[]> reply) {
-        return requests.meaningOf(json).map(reply).orElseGet(() -> Explanation.reply(requests.explain(json, Optional.empty())));
+        return requests.meaningOf(json)
+                .map(reply)
+                .orElseGet(() -> Explanation.reply(requests.explain(json, Optional.empty())));
     }
 
     /** Returns what a query of the machine waits for. One that has no condition, or is refused, does not wait. */
@@ -169,7 +171,8 @@ record HandlerTables<S>(RequestTable<S> requests, EffectTable<S> effects) {
 
         @Override
         public final Handled onCommand(Origin origin, long date, byte[] command) {
-            Effect<? extends S, byte[]> effect = tables.requests().apply(state(), command, origin, date, lookup, ownKeys);
+            Effect<? extends S, byte[]> effect =
+                    tables.requests().apply(state(), command, origin, date, lookup, ownKeys);
             return new Handled(effect.replied(), persisted(effect), RequestFormat.isRefusal(effect.replied()));
         }
 

@@ -157,7 +157,8 @@ final class RequestTable<S> {
     }
 
     /** Returns the effect of a command with its reply encoded. An unreadable or foreign one is refused. */
-    Effect<? extends S, byte[]> apply(S state, byte[] command, Origin origin, long date, NameLookup lookup, Optional<OwnKeys> own) {
+    Effect<? extends S, byte[]> apply(
+            S state, byte[] command, Origin origin, long date, NameLookup lookup, Optional<OwnKeys> own) {
         Optional<Case<S, ?, ?>> found = find(command, Command.class);
         Optional<Effect<? extends S, byte[]>> effect =
                 found.flatMap(known -> known.handle(state, command, origin, date, lookup, own));

@@ -67,7 +67,7 @@ final class ForeignJsonTest {
     }
 
     private static byte[] ask(HandlerTables<Long> tables, String text) {
-        return tables.query(0L, new JsonQuestion(command(text)).encode(), () -> null);
+        return tables.query(0L, new JsonQuestion(command(text)).encode(), () -> null, Optional.empty());
     }
 
     private static String applied(byte[] command) {

@@ -163,7 +163,12 @@ public enum ShardCode {
                     ? new Routing.Key(List.of("bank"), Set.of("account"))
                     : new Routing.Key(List.of("account"), Set.of("bank"));
             Routing routing = new Routing(new TreeMap<>(Map.of("Add", key)), (command, own) -> Optional.empty());
-            return new Encoding(new TreeSet<>(), List.of(), command -> "Add", (command, level, wasRefused) -> Optional.of(true), routing);
+            return new Encoding(
+                    new TreeSet<>(),
+                    List.of(),
+                    command -> "Add",
+                    (command, level, wasRefused) -> Optional.of(true),
+                    routing);
         }
 
         @Override
