@@ -246,17 +246,16 @@
                 <configuration>
                   <target>
                     <property name="root" value="${maven.multiModuleProjectDirectory}"/>
-                    <property name="version" value="${project.version}"/>
                     <property name="group" value="${project.build.directory}/docs/repository/io/balsa"/>
                     <delete dir="${group}"/>
-                    <copy file="${root}/pom.xml" tofile="${group}/balsa-parent/${version}/balsa-parent-${version}.pom"/>
+                    <copy file="${root}/pom.xml" tofile="${group}/balsa-parent/${project.version}/balsa-parent-${project.version}.pom"/>
                     <copy todir="${group}">
                       <fileset dir="${root}/src" includes="bom/pom.xml client/pom.xml core/pom.xml pekko/pom.xml rocksdb/pom.xml testkit/pom.xml"/>
-                      <regexpmapper from="^(\w+)/" to="balsa-\1/${version}/balsa-\1-${version}.pom" handledirsep="true"/>
+                      <regexpmapper from="^(\w+)/" to="balsa-\1/${project.version}/balsa-\1-${project.version}.pom" handledirsep="true"/>
                     </copy>
                     <copy todir="${group}">
                       <fileset dir="${build.folder}" includes="client/*.jar core/*.jar pekko/*.jar rocksdb/*.jar testkit/*.jar"/>
-                      <regexpmapper from="^(\w+)/(balsa-\1-\Q${version}\E\.jar)$" to="balsa-\1/${version}/\2" handledirsep="true"/>
+                      <regexpmapper from="^(\w+)/(balsa-\1-\Q${project.version}\E\.jar)$" to="balsa-\1/${project.version}/\2" handledirsep="true"/>
                     </copy>
                   </target>
                 </configuration>
