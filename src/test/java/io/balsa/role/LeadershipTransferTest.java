@@ -69,6 +69,18 @@ final class LeadershipTransferTest {
     }
 
     @Test
+    void aVoterThatGreetsButNoLongerAnswersIsNotAsked() {
+        follow(N3, 2);
+        keepLeading();
+        server.tell(Hellos.from(voiceOf(N3), "pekko://raft@127.0.0.1:7003/user/raft"));
+
+        transfer(1, "n3");
+        follow(N2, 2);
+
+        assertThat(server.received(N3)).noneMatch(TimeoutNow.class::isInstance);
+    }
+
+    @Test
     void aTargetThatDoesNotCatchUpWithinAnElectionTimeoutIsGivenUp() {
         follow(N2, 2);
         transfer(1, "n3");

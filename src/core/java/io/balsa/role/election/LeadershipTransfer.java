@@ -216,7 +216,7 @@ public final class LeadershipTransfer {
         return !resignRequests.isEmpty() && node.log().configuration().isJoint() && !node.isStorageFull();
     }
 
-    /** The voter that is to lead next; empty when it is silent or ineligible, or its disk was set back. */
+    /** The voter that is to lead next; empty when it does not answer, is ineligible, or was set back. */
     private Optional<NodeId> target() {
         return pending.flatMap(PendingTransfer::target).or(followers::successor).filter(followers::mayTakeOver);
     }

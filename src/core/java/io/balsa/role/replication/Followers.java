@@ -190,12 +190,15 @@ public final class Followers {
      */
     public Set<NodeId> reachableMembers() {
         Set<NodeId> reachable = new TreeSet<>(followers.keySet());
-        Duration recently = node.clock().electionTimeout().max();
-        reachable.removeIf(follower -> !isTrusted(follower)
-                || node.peers().isQuiet(follower)
-                || !node.clock().isWithin(recently, lastHeard(follower)));
+        reachable.removeIf(follower -> !isReachable(follower));
         reachable.add(node.id());
         return reachable;
+    }
+
+    private boolean isReachable(NodeId follower) {
+        return isTrusted(follower)
+                && !node.peers().isQuiet(follower)
+                && node.clock().isWithin(node.clock().electionTimeout().max(), lastHeard(follower));
     }
 
     /**
@@ -213,11 +216,9 @@ public final class Followers {
                         .thenComparingInt(follower -> -followers.get(follower).timesAskedToLead()));
     }
 
-    /** Whether the follower is heard, trusted, and may lead. */
+    /** Whether the follower answers this leader, is trusted, and may lead. */
     public boolean mayTakeOver(NodeId follower) {
-        return isTrusted(follower)
-                && !node.peers().isQuiet(follower)
-                && node.replica().eligibility(follower).mayLead();
+        return isReachable(follower) && node.replica().eligibility(follower).mayLead();
     }
 
     private long reachedByQuorum(ToLongFunction<Progress> value, long own) {
