@@ -85,6 +85,7 @@ seeds() {
     longer IdleSeedsTest sim.idle=1000
     longer ResetSeedsTest sim.resets=1000
     longer SharedQuotaTest sim.quotas=100
+    longer GrowingShardsSeedsTest sim.growth=500
     longer HttpClientSeedsTest sim.http.seeds=20000
     step schedules bin/schedules.sh --seeds 3000
 }

@@ -63,6 +63,9 @@ public record Pulse(
 
         /** The wall clock of that node minus the monotonic clock of this one, in milliseconds. */
         long clockOffset();
+
+        /** Whether the pulses of that node show that it does not hear this one. */
+        boolean isOneWay();
     }
 
     /** Leaves out the passes, which must stay secret. */

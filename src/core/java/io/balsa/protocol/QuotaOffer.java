@@ -25,6 +25,16 @@ public record QuotaOffer(Room heap, Room disk) {
                     || Math.abs(ceiling - before.ceiling) > Math.max(0, ceiling - offered) / NEGLIGIBLE_PART;
         }
 
+        /** Returns this offer with at least the size of another, as far as its ceiling allows. */
+        public Room raisedTo(Room other) {
+            return new Room(used, demand, Math.max(offered, Math.min(other.offered, ceiling)), ceiling);
+        }
+
+        /** Returns this offer within the limits of another. Both must have limits. */
+        public Room cappedAt(Room other) {
+            return new Room(used, demand, Math.min(offered, other.offered), Math.min(ceiling, other.ceiling));
+        }
+
         /** The offer of a node that never changes it. */
         public static Room fixed(long limit) {
             return new Room(0, 0, limit, limit);

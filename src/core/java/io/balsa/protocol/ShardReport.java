@@ -19,7 +19,7 @@ import java.util.function.BinaryOperator;
  * @param order the newest one in its log
  * @param committed whether that order and the voters are committed
  * @param carriedOut whether the nodes of that order are its only members, all vote, and that is committed
- * @param silent the members that it does not hear with the folder that it knows them by
+ * @param silent the members that it does not hear with the folder that it knows them by, or that do not hear it
  * @param usedBytes the size of its state on the heap
  * @param diskBytes the size of its state on disk
  * @param alarms the names of its critical alarms

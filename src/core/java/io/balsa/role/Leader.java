@@ -193,7 +193,7 @@ final class Leader extends Role implements Replica.Proposer {
             return refuseClient(request, refusal.orElse(Reason.UNSUPPORTED));
         }
         boolean awaitsRoom = upkeep.awaitsRoom(payloads, proposals.unappliedBytes());
-        if (!upkeep.prepareForCommands() || !proposals.append(request, payloads, awaitsRoom)) {
+        if (!upkeep.prepareForCommands() || !proposals.append(request, payloads, awaitsRoom, upkeep.withheldRoom())) {
             return refuseClient(request, Reason.BUSY);
         }
         advanceCommit();

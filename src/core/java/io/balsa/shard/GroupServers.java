@@ -46,7 +46,12 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
 
     private Hosting hostingOfMain(String section, List<String> storedSets, Consumer<ShardMap> listener) {
         ShardLayouts.Host host = new ShardLayouts.Host(
-                shards, stored(), storedSets, listener, node.random().nextLong());
+                shards,
+                stored(),
+                storedSets,
+                listener,
+                node.view()::leader,
+                node.random().nextLong());
         return new Hosting(
                 section,
                 (server, others, applied) -> new ShardLayouts(server, others, applied, host),

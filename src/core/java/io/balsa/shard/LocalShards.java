@@ -150,8 +150,7 @@ public final class LocalShards {
         return positions.containsKey(group);
     }
 
-    /** @param sizes the last report of each shard whose sizes were those of its whole log */
-    void follow(ShardMap newest, Map<String, ShardReport> sizes, Decisions ofMain) {
+    void follow(ShardMap newest, ReportedSizes sizes, Decisions ofMain) {
         quotas.values().forEach(quota -> quota.follow(newest, sizes, ofMain, running.keySet()));
         if (!newest.sharding().equals(map.sharding())) {
             Map<String, ShardLayout.Shard> all = newest.sharding().shards();

@@ -25,15 +25,22 @@ final class NodeQuota implements QuotaPool {
     private final Resource resource;
     private final long limit;
     private final QuotaLedger ledger;
-    private volatile Cluster cluster = new Cluster(ShardMap.EMPTY, Map.of(), 0, false, new ConcurrentHashMap<>());
+    private volatile Cluster cluster =
+            new Cluster(ShardMap.EMPTY, KnownSizes.NONE, Set.of(), 0, false, new ConcurrentHashMap<>());
 
-    /** @param smallestLimit that of any member, even of one that this process has never heard; 0 if unknown */
+    /**
+     * @param reported the shards of which this process has had a size
+     * @param smallestLimit that of any member, even of one that this process has never heard; 0 if unknown
+     */
     private record Cluster(
             ShardMap map,
-            Map<String, ShardReport> sizes,
+            KnownSizes sizes,
+            Set<String> reported,
             long smallestLimit,
             boolean isShared,
-            Map<NodeId, Map<String, Room>> standIns) {}
+            Map<NodeId, Estimate> estimates) {}
+
+    private record Estimate(Map<String, Room> offers, long withheld, boolean hasAllSizes) {}
 
     NodeQuota(Settings node, Resource resource) {
         this.node = node;
@@ -42,21 +49,26 @@ final class NodeQuota implements QuotaPool {
         this.ledger = new QuotaLedger(limit);
     }
 
-    /**
-     * @param sizes the last report of each shard
-     * @param running the shards that have a server here, perhaps only until they have left
-     */
-    void follow(ShardMap map, Map<String, ShardReport> sizes, Decisions ofMain, Set<String> running) {
+    /** @param running the shards that have a server here, perhaps only until they have left */
+    void follow(ShardMap map, ReportedSizes sizes, Decisions ofMain, Set<String> running) {
         long fixed = resource.of(ofMain.quotaBytes(), ofMain.diskQuota().bytes());
+        Map<String, Long> all = new HashMap<>(Map.of(node.group(), ledger.usedBy(node.group())));
+        map.sharding().shards().keySet().forEach(group -> all.put(group, sizeOf(group, sizes.last())));
         cluster = new Cluster(
                 map,
-                Map.copyOf(sizes),
+                cluster.sizes().next(all, sizes.current(), sizes.unreachableNodes()),
+                Set.copyOf(sizes.last().keySet()),
                 Math.min(limit, (long) (fixed / map.sharding().shareOfMain())),
                 ofMain.allotment().isPresent(),
                 new ConcurrentHashMap<>());
         Map<String, Long> expected = sizesOn(node.nodeId(), cluster);
         running.forEach(group -> expected.putIfAbsent(group, 0L));
-        ledger.expect(expected, sizes.keySet());
+        ledger.expect(expected, cluster.reported());
+    }
+
+    /** Without a report, a replica on this node knows best. */
+    private long sizeOf(String group, Map<String, ShardReport> reports) {
+        return reports.containsKey(group) ? reports.get(group).used(resource) : ledger.usedBy(group);
     }
 
     void found(String group) {
@@ -68,15 +80,12 @@ final class NodeQuota implements QuotaPool {
     }
 
     private Map<String, Long> sizesOn(NodeId member, Cluster known) {
-        Map<String, Long> sizes = new HashMap<>(Map.of(node.group(), ledger.usedBy(node.group())));
+        Map<String, Long> sizes =
+                new HashMap<>(Map.of(node.group(), known.sizes().of(node.group())));
         known.map()
                 .sharding()
                 .groupsOn(member)
-                .forEach(group -> sizes.put(
-                        group,
-                        known.sizes().containsKey(group)
-                                ? known.sizes().get(group).used(resource)
-                                : 0));
+                .forEach(group -> sizes.put(group, known.sizes().of(group)));
         return sizes;
     }
 
@@ -96,11 +105,20 @@ final class NodeQuota implements QuotaPool {
     }
 
     @Override
-    public Optional<Room> standIn(NodeId member, String group) {
+    public Optional<Room> estimate(NodeId member, String group) {
         Cluster known = cluster;
-        return Optional.ofNullable(known.standIns()
-                .computeIfAbsent(member, first -> standIns(member, known))
-                .get(group));
+        return Optional.ofNullable(estimate(member, known).offers().get(group)).or(() -> {
+            // This node's log of the main group may be older than the move that has brought the group there.
+            Map<String, Long> sizes = sizesOn(member, known);
+            sizes.put(group, known.sizes().of(group));
+            return Optional.ofNullable(estimate(member, known, sizes).offers().get(group));
+        });
+    }
+
+    @Override
+    public long withheldOn(NodeId member) {
+        Cluster known = cluster;
+        return known.sizes().mayMissGrowth() ? estimate(member, known).withheld() : 0;
     }
 
     @Override
@@ -108,23 +126,35 @@ final class NodeQuota implements QuotaPool {
         return ledger.isOutdated(group);
     }
 
-    private Map<String, Room> standIns(NodeId member, Cluster known) {
+    private Estimate estimate(NodeId member, Cluster known) {
+        return known.estimates().computeIfAbsent(member, first -> estimate(member, known, sizesOn(member, known)));
+    }
+
+    private Estimate estimate(long quota, Map<String, Long> sizes, Cluster known) {
+        long withheld = known.sizes().withheld(quota, sizes.keySet());
+        return new Estimate(
+                QuotaLedger.estimates(quota, sizes, withheld),
+                Math.min(withheld, Math.max(0, QuotaLedger.free(quota, sizes.values()))),
+                sizes.keySet().stream()
+                        .allMatch(group ->
+                                group.equals(node.group()) || known.reported().contains(group)));
+    }
+
+    private Estimate estimate(NodeId member, Cluster known, Map<String, Long> sizes) {
         return Optional.ofNullable(known.map().declared().get(member))
                 .filter(declared -> !declared.sets().isEmpty())
                 .map(declared -> declared.limit(resource))
                 .or(() -> Optional.of(known.smallestLimit()).filter(smallest -> smallest > 0))
-                .filter(any -> known.sizes()
-                        .keySet()
-                        .containsAll(known.map().sharding().groupsOn(member)))
-                .map(its -> QuotaLedger.standIns(its, sizesOn(member, known)))
-                .orElse(Map.of());
+                .map(its -> estimate(its, sizes, known))
+                .orElseGet(() -> new Estimate(Map.of(), 0, false));
     }
 
     /** Returns the size that a shard could reach if no other group grew; empty without a limit, or if it is unknown. */
     OptionalLong ceilingOf(ShardReport shard) {
+        Cluster known = cluster;
         return shard.voters().stream()
-                .filter(any -> cluster.isShared())
-                .flatMap(voter -> standIn(voter, shard.group()).stream())
+                .filter(voter -> known.isShared() && estimate(voter, known).hasAllSizes())
+                .flatMap(voter -> estimate(voter, shard.group()).stream())
                 .mapToLong(Room::ceiling)
                 .filter(bytes -> bytes > 0)
                 .min();

@@ -22,12 +22,13 @@ final class PulseContact implements Pulse.Contact {
     private final Deque<Long> offsets = new ArrayDeque<>();
     private volatile Figures figures;
 
-    private record Figures(long heardAt, long delay, long latestDelay, long announcedDelay, long clockOffset) {}
+    private record Figures(
+            long heardAt, long delay, long latestDelay, long announcedDelay, long clockOffset, boolean isOneWay) {}
 
     PulseContact(Settings.Timing timing, long now) {
         this.timing = timing;
         this.measured = new LinkDelay(timing, now);
-        this.figures = new Figures(now, 0, 0, 0, 0);
+        this.figures = new Figures(now, 0, 0, 0, 0, false);
     }
 
     Hello.Stamp stamp(long now, Duration next, long majorityDelay) {
@@ -41,7 +42,12 @@ final class PulseContact implements Pulse.Contact {
             offsets.remove();
         }
         figures = new Figures(
-                now, measured.nanos(), measured.latestNanos(), measured.announced(), Collections.max(offsets));
+                now,
+                measured.nanos(),
+                measured.latestNanos(),
+                measured.announced(),
+                Collections.max(offsets),
+                measured.isOneWay());
     }
 
     /** Whether the node has sent no pulse for the shortest election timeout that its delay allows (decision 14). */
@@ -75,5 +81,10 @@ final class PulseContact implements Pulse.Contact {
     @Override
     public long clockOffset() {
         return figures.clockOffset();
+    }
+
+    @Override
+    public boolean isOneWay() {
+        return figures.isOneWay();
     }
 }

@@ -123,9 +123,10 @@ final class PulseLink {
         givenPass = pulse.offer();
         askedAt = pulse.asks() ? now : askedAt;
         confirmed = pulse.changes().held();
+        boolean wasOneWay = contact.isOneWay();
         contact.onPulse(pulse, now);
         Set<String> changed = received.merge(pulse.changes(), pulse.rows());
-        return returns ? received.rows().keySet() : changed;
+        return returns || wasOneWay != contact.isOneWay() ? received.rows().keySet() : changed;
     }
 
     /** Ends all vouching until the next pulse, and returns the groups for which {@link #rowOf} has changed. */

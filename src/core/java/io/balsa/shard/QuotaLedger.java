@@ -196,9 +196,11 @@ final class QuotaLedger {
     /**
      * Returns the offers that each leader can compute for another node by itself. They leave half of the free room
      * unused, because the sizes are a little old. They are rounded, so that they seldom change.
+     *
+     * @param withheld the bytes that do not count as free
      */
-    static Map<String, Room> standIns(long limit, Map<String, Long> sizes) {
-        long free = Math.max(0, free(limit, sizes.values()));
+    static Map<String, Room> estimates(long limit, Map<String, Long> sizes, long withheld) {
+        long free = Math.max(0, free(limit, sizes.values()) - withheld);
         long step = Math.max(1, Long.highestOneBit(free / 4 / sizes.size()));
         Map<String, Room> offers = new HashMap<>();
         sizes.forEach((group, used) -> {

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -72,6 +73,9 @@ final class ShardLayouts implements Placement {
     private List<Alarm> alarms = List.of();
     private ShardMap lastMap = ShardMap.EMPTY;
 
+    /** The members whose reports {@link #lastMap} has. */
+    private Set<NodeId> lastSending = Set.of();
+
     /** The last map on which no move was planned or under way. */
     private ShardMap settled = ShardMap.EMPTY;
 
@@ -82,6 +86,7 @@ final class ShardLayouts implements Placement {
             ShardMap map,
             Decisions decisions,
             Usage usage,
+            boolean knowsMain,
             List<String> running,
             List<String> unplaced,
             Optional<Alarm> keptFolders) {}
@@ -91,6 +96,7 @@ final class ShardLayouts implements Placement {
      *
      * @param storedSets the sets that had a folder at the start
      * @param listener gets each map
+     * @param leader that of the main group
      * @param start a random number
      */
     record Host(
@@ -98,6 +104,7 @@ final class ShardLayouts implements Placement {
             StoredShards folders,
             List<String> storedSets,
             Consumer<ShardMap> listener,
+            Supplier<Optional<NodeId>> leader,
             long start) {
         boolean declaresShards() {
             return !shards.declared().machines().isEmpty();
@@ -184,22 +191,24 @@ final class ShardLayouts implements Placement {
             return;
         }
         isPoisoned = raised.stream().map(Alarm::name).anyMatch(Alarm.POISON_COMMAND::equals);
+        ShardMap map = map();
         Round round = new Round(
-                map(),
+                map,
                 node.configuration().decisions(),
                 applied.usage(),
+                host.leader().get().filter(map.heard()::contains).isPresent() && usage().isPresent(),
                 List.copyOf(host.shards().running().keySet()),
                 List.copyOf(unplaced),
                 host.shards().keptFolders().alarm());
         if (!followed.equals(Optional.of(round))) {
-            follow(round.map());
+            follow(round.map(), round.knowsMain());
         }
         followed = Optional.of(round);
         unplaced.clear();
         host.listener().accept(round.map());
     }
 
-    private void follow(ShardMap map) {
+    private void follow(ShardMap map, boolean knowsMain) {
         lastReports.putAll(map.leaders());
         map.leaders().values().stream()
                 .filter(report -> report.replaying().isEmpty())
@@ -215,22 +224,38 @@ final class ShardLayouts implements Placement {
                         new PlacementAlarms(map, host.shards().declared()).all(unplaced).stream(),
                         host.shards().keptFolders().alarm().stream())
                 .toList();
-        host.shards().follow(map, sizes, node.configuration().decisions());
+        host.shards()
+                .follow(map, reportedSizes(map, knowsMain), node.configuration().decisions());
+    }
+
+    /** A size is current only if its leader hears this node too, so that two leaders agree on being split. */
+    private ReportedSizes reportedSizes(ShardMap map, boolean knowsMain) {
+        Set<String> current = new HashSet<>(knowsMain ? Set.of(node.settings().group()) : Set.of());
+        map.leaders().values().stream()
+                .filter(report -> map.heard().contains(report.node()) && sizes.containsKey(report.group()))
+                .forEach(report -> current.add(report.group()));
+        long unreachable = others.otherMembers()
+                .filter(member -> !map.heard().contains(member))
+                .count();
+        return new ReportedSizes(sizes, current, (int) unreachable);
     }
 
     private ShardMap map() {
         Map<NodeId, Hello.DeclaredShards> declared = declarations.ofMembers();
-        Set<NodeId> heard = new TreeSet<>(declared.keySet());
-        heard.removeIf(member -> !member.equals(node.id()) && node.peers().isQuiet(member));
+        Set<NodeId> sending = new TreeSet<>(declared.keySet());
+        sending.removeIf(member -> !member.equals(node.id()) && node.peers().isQuiet(member));
+        Set<NodeId> heard = new TreeSet<>(sending);
+        heard.removeIf(member -> !member.equals(node.id()) && !node.peers().worksBothWays(member));
         boolean committed =
                 newest().equals(node.committedConfiguration().decisions().sharding()) && !mayHaveRemovedSet();
-        boolean hasSameReports = heard.equals(lastMap.heard()) && declared.equals(lastMap.declared());
+        boolean hasSameReports = sending.equals(lastSending) && declared.equals(lastMap.declared());
+        lastSending = sending;
         lastMap = new ShardMap(
                 newest(),
                 committed,
                 node.configuration().members(),
                 node.storageId(),
-                hasSameReports ? lastMap.leaders() : leaders(heard.stream().map(declared::get)),
+                hasSameReports ? lastMap.leaders() : leaders(sending.stream().map(declared::get)),
                 hasSameReports ? lastMap.declared() : declared,
                 heard);
         return lastMap;
@@ -257,10 +282,13 @@ final class ShardLayouts implements Placement {
                                 peer -> peer.appliedIndex() > node.log().last().index());
     }
 
+    /** Returns what the state of the main group takes; empty while this server replays its log. */
+    private Optional<Usage> usage() {
+        return Placement.isReplaying(node, applied) && !isPoisoned ? Optional.empty() : Optional.of(applied.usage());
+    }
+
     private ShardPlanner planner(ShardMap map) {
-        Optional<Usage> usage =
-                Placement.isReplaying(node, applied) && !isPoisoned ? Optional.empty() : Optional.of(applied.usage());
-        return new ShardPlanner(map, new PlannedRoom(map, sizes, usage, hasSixthLevel()), hasSixthLevel());
+        return new ShardPlanner(map, new PlannedRoom(map, sizes, usage(), hasSixthLevel()), hasSixthLevel());
     }
 
     private boolean hasSixthLevel() {

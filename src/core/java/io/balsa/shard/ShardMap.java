@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param storageId of its own folder
  * @param leaders by the name of each shard whose leader it hears
  * @param declared what each member has said last, including this node
- * @param heard the members that are not silent
+ * @param heard the members that are not silent, and hear this node too
  */
 @InternalApi
 public record ShardMap(

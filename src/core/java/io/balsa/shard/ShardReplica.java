@@ -260,6 +260,6 @@ final class ShardReplica implements Placement {
 
     private boolean isSilent(NodeId member) {
         return !member.equals(node.id())
-                && (node.peers().isQuiet(member) || node.configuration().isSetBack(member));
+                && (!node.peers().worksBothWays(member) || node.configuration().isSetBack(member));
     }
 }

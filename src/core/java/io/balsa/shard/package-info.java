@@ -28,7 +28,8 @@
  * </ol>
  *
  * <p>The groups of a node share its quotas. A {@code QuotaLedger} reserves room for each, their greetings carry these
- * offers, and each leader writes the smallest into its log ({@code role.replica.SharedQuota}).
+ * offers, and each leader writes the smallest into its log ({@code role.replica.SharedQuota}). Where an offer is
+ * outdated, the leader estimates it from the {@code KnownSizes}.
  *
  * <p>An idle shard has no timers and sends nothing (decision 67). Its server shows its state to the node ({@code
  * role.admission.Vouching}), the nodes exchange these states ({@code Pulses}), and a server is told only when that of a

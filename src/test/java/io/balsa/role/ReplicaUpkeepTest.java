@@ -16,6 +16,7 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
@@ -28,6 +29,7 @@ import io.balsa.protocol.reply.Digests;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +88,23 @@ final class ReplicaUpkeepTest {
             beat();
         }
         assertThat(server.status().last().index()).isEqualTo(3);
+    }
+
+    @Test
+    void aDeafMemberThatWantsARefillHoldsUpNoComparison() {
+        server.close();
+        server = ServerHarness.with(Map.of("raft.quota", "64 MiB", "raft.verify.interval", "200 ms"));
+        lead();
+        server.tell(Hellos.from(voiceOf(N3), "pekko://raft@127.0.0.1:7003/user/raft")
+                .onLink(0, Optional.of(new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, 0))));
+        server.announceReplica(
+                N3,
+                new Hello.Replica(
+                        32 * MIB, Digests.NONE, true, 0, 0, 0, List.of(), List.of(), DiskQuota.NONE, Optional.empty()));
+
+        IntStream.range(0, 6).forEach(round -> beat());
+
+        assertThat(server.status().last().index()).as("the comparison").isEqualTo(3);
     }
 
     @Test

@@ -27,9 +27,7 @@ public sealed interface Outcome<T> {
                         case SKIPPED -> Refusal.SKIPPED;
                         case SESSIONS_FULL -> Refusal.SESSIONS_FULL;
                     };
-            return new Refused<>(
-                    refusal,
-                    "not applied: " + command.problem() + "; " + command.cause().nextStep());
+            return new Refused<>(refusal, "not applied: " + command.problem() + "; " + command.nextStep());
         }
 
         /** Returns whether the refusal also holds for all earlier attempts, because the session has kept it. */

@@ -14,12 +14,17 @@ import java.util.stream.Stream;
  *
  * @param used the size of the state when the command was refused, bytes, or the number of sessions that held
  *     something; 0 for a skipped command
- * @param limit the limit for {@code used} at that moment; 0 for a skipped command
+ * @param limit the limit for {@code used} at that moment; 0 for a skipped command. A quota above {@code used} includes
+ *     room that is withheld while nodes are out of reach. Only the leader's answer has that, never a session
  */
 @InternalApi
 public record RefusedCommand(Cause cause, long used, long limit) {
     /** The refusal of a command that an operator had skipped. */
     public static final RefusedCommand SKIPPED = new RefusedCommand(Cause.SKIPPED, 0, 0);
+
+    /** The way out for a group that gets no more room although its nodes have some. */
+    public static final String RECONNECT =
+            "start or reconnect the nodes that client.sh shard list shows as missing, or drain those that are lost";
 
     private static final int LENGTH = 1 + 2 * Long.BYTES;
 
@@ -53,8 +58,21 @@ public record RefusedCommand(Cause cause, long used, long limit) {
         }
     }
 
+    private boolean isForWithheldRoom() {
+        return cause == Cause.QUOTA && used < limit;
+    }
+
+    /** Returns the way out, for people to read. */
+    public String nextStep() {
+        return isForWithheldRoom() ? RECONNECT : cause.nextStep();
+    }
+
     /** Returns why the command was not applied, for people to read. */
     public String problem() {
+        if (isForWithheldRoom()) {
+            return "the state takes " + size(used) + ", and the other " + size(limit - used)
+                    + " of the quota are kept for groups that are out of reach";
+        }
         return switch (cause) {
             case QUOTA ->
                 "the state takes " + size(used) + " of its quota of " + size(limit)
@@ -86,8 +104,19 @@ public record RefusedCommand(Cause cause, long used, long limit) {
 
     /** The refusal of the command with this number, if it was refused. */
     public static Optional<RefusedCommand> in(ClientReply.Submitted submitted, int number) {
-        byte[] reply = submitted.replies()[number];
-        if (submitted.statuses()[number] != Status.SETTLED || reply.length != LENGTH) {
+        return submitted.statuses()[number] == Status.SETTLED ? decode(submitted.replies()[number]) : Optional.empty();
+    }
+
+    /** Returns a settled reply that names so many bytes of withheld room, if it is a refusal for the quota. */
+    public static byte[] withholding(byte[] reply, long bytes) {
+        return decode(reply)
+                .filter(refused -> refused.cause == Cause.QUOTA)
+                .map(refused -> new RefusedCommand(Cause.QUOTA, refused.used, refused.used + bytes).encode())
+                .orElse(reply);
+    }
+
+    private static Optional<RefusedCommand> decode(byte[] reply) {
+        if (reply.length != LENGTH) {
             return Optional.empty();
         }
         ByteBuffer sizes = ByteBuffer.wrap(reply, 1, LENGTH - 1);

@@ -90,8 +90,13 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
      * @param last the last of them, which has the same term
      * @param client receives one answer for all of them
      * @param request number of the client's request
+     * @param withheldRoom the bytes that a refusal for the quota names as kept for groups that are out of reach
      */
-    public record Waiting(EntryId first, EntryId last, Client client, long request) {}
+    public record Waiting(EntryId first, EntryId last, Client client, long request, long withheldRoom) {
+        public Waiting(EntryId first, EntryId last, Client client, long request) {
+            this(first, last, client, request, 0);
+        }
+    }
 
     /** Starts a subscription, or restarts that of the same subscriber at another index. */
     public record Subscribe(ClientRequest.Subscribe request) implements ApplierMessage {}

@@ -7,6 +7,7 @@ import io.balsa.model.Invariant;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.WithheldReply;
 import java.util.Optional;
 
@@ -95,7 +96,9 @@ final class PendingReply {
     void add(EntryId id, CommandResult result, boolean kept, long others) {
         statuses[gathered] = result.status();
         indexes[gathered] = result.index();
-        replies[gathered] = result.reply();
+        replies[gathered] = waiting.withheldRoom() > 0 && result.status() == Status.SETTLED
+                ? RefusedCommand.withholding(result.reply(), waiting.withheldRoom())
+                : result.reply();
         allKept &= kept;
         allRepeated &= result.index() < id.index();
         int size = result.reply().length;

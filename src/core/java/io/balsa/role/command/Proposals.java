@@ -29,8 +29,9 @@ public final class Proposals {
      * Appends the entries of a request, whose client then waits for them. Returns false if the leader is too busy.
      *
      * @param onlyIfUrgent whether the leader counts as busy whatever its backlog is
+     * @param withheldRoom see {@link Applier.Waiting}
      */
-    public boolean append(ClientRequest request, List<Payload> payloads, boolean onlyIfUrgent) {
+    public boolean append(ClientRequest request, List<Payload> payloads, boolean onlyIfUrgent, long withheldRoom) {
         long now = node.clock().now();
         backlog.advance(node.commitIndex(), node.commitQueue().applied(), now);
         Backlog.Verdict verdict = backlog.judge(request, onlyIfUrgent || isFull(), now);
@@ -40,7 +41,8 @@ public final class Proposals {
         Entries block = log.append(payloads);
         backlog.add(request, verdict, block, now);
         log.time().requestedAt(block.timeAt(block.last().index()));
-        Applier.Waiting answer = new Applier.Waiting(block.first(), block.last(), request.client(), request.request());
+        Applier.Waiting answer =
+                new Applier.Waiting(block.first(), block.last(), request.client(), request.request(), withheldRoom);
         pending.add(new Pending.Batch(answer, block.bytes(), node.clock().now()));
         return true;
     }

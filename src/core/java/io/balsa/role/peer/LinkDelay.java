@@ -63,7 +63,7 @@ public final class LinkDelay {
     }
 
     /** Whether the peer's greetings show that it does not hear this server. The delay then lacks the round trips. */
-    boolean isOneWay() {
+    public boolean isOneWay() {
         return last.isPresent() && (echoedAt.isEmpty() || lastAt - echoedAt.getAsLong() > nanos());
     }
 

@@ -196,9 +196,9 @@ public final class PeerLink {
         return vouch.contact().map(Pulse.Contact::latestDelay).orElseGet(delay::latestNanos);
     }
 
-    /** Whether the peer is heard, and hears this server as far as its greetings tell. */
+    /** Whether the peer is heard, and hears this server as far as its greetings or pulses tell. */
     boolean worksBothWays() {
-        return !isQuiet() && (vouch.holds() || !delay.isOneWay());
+        return !isQuiet() && !(vouch.holds() ? vouch.contact().orElseThrow().isOneWay() : delay.isOneWay());
     }
 
     /** The delay in nanoseconds with which the peer reaches a majority, as its last {@link Hello} says. */

@@ -287,6 +287,11 @@ public final class Peers {
         return !knows(peer) || links.get(peer).isQuiet();
     }
 
+    /** Whether the peer is heard, and hears this server too. Only then is what it says a response to the present. */
+    public boolean worksBothWays(NodeId peer) {
+        return knows(peer) && link(peer).worksBothWays();
+    }
+
     /** The peer's last greeting; empty for an unknown peer, and before the first one. */
     public Optional<Hello> lastHello(NodeId peer) {
         return knows(peer) ? link(peer).lastHello() : Optional.empty();
@@ -306,9 +311,8 @@ public final class Peers {
      */
     public void measureMajority(Configuration configuration, boolean hasLeader) {
         ToLongFunction<PeerLink> delay = hasLeader ? PeerLink::delay : PeerLink::latestDelay;
-        long negated = configuration.quorumReached(voter -> voter.equals(self)
-                ? 0
-                : knows(voter) && link(voter).worksBothWays() ? -delay.applyAsLong(link(voter)) : Long.MIN_VALUE);
+        long negated = configuration.quorumReached(voter ->
+                voter.equals(self) ? 0 : worksBothWays(voter) ? -delay.applyAsLong(link(voter)) : Long.MIN_VALUE);
         majorityDelay = negated == Long.MIN_VALUE ? majorityDelay : -negated;
     }
 

@@ -93,7 +93,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
             return 0;
         }
         SortedMap<NodeId, Hello.Replica> heard = own.others.ofMembers();
-        heard.keySet().removeIf(node.peers()::isQuiet);
+        heard.keySet().removeIf(member -> !node.peers().worksBothWays(member));
         return Math.min(
                 Math.min(leader.untilEntryFor(applied.nextExpiry()), schedule.untilComparison(heard)),
                 Math.min(dates.untilWork(), waiters.untilWork()));
@@ -107,6 +107,11 @@ final class LeaderUpkeep implements Replica.Upkeep {
     @Override
     public boolean awaitsRoom(List<Payload> request, long unappliedBytes) {
         return own.quotas.awaitsRoom(request, unappliedBytes);
+    }
+
+    @Override
+    public long withheldRoom() {
+        return own.quotas.withheld();
     }
 
     @Override
@@ -161,7 +166,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         SortedMap<NodeId, Hello.Replica> others = own.others.ofMembers();
         leader.setSnapshotsWantedAfter(
                 follower -> others.containsKey(follower) ? others.get(follower).refillAfter() : -1);
-        others.keySet().removeIf(node.peers()::isQuiet);
+        others.keySet().removeIf(member -> !node.peers().worksBothWays(member));
         long wanted = others.values().stream()
                 .mapToLong(Hello.Replica::refillAfter)
                 .max()

@@ -25,6 +25,12 @@ public interface QuotaPool {
     /** Whether the node has free room at this moment. */
     boolean hasRoom();
 
-    /** Returns a cautious offer for a member that is silent; empty if the sizes of its groups are unknown. */
-    Optional<Room> standIn(NodeId member, String group);
+    /**
+     * Returns a cautious offer for any member, from the sizes that the leaders of its groups report; empty if its quota
+     * or the layout is unknown.
+     */
+    Optional<Room> estimate(NodeId member, String group);
+
+    /** Returns the bytes that the estimates for a member keep free for groups that may grow unseen. */
+    long withheldOn(NodeId member);
 }

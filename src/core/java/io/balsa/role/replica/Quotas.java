@@ -52,6 +52,8 @@ final class Quotas {
     /** The quotas that this group uses and shares with others; none unless the node has shards. */
     private final Map<Resource, SharedQuota> shared = new EnumMap<>(Resource.class);
 
+    private long withheld;
+
     Quotas(Node node, PeerReplicas others, AppliedIndex applied, StateMachine machine, Placement placement) {
         this.placement = placement;
         this.node = node;
@@ -75,6 +77,15 @@ final class Quotas {
                                     .tick(),
                             () -> shared.remove(resource));
         }
+        withheld = shared.values().stream()
+                .flatMapToLong(quota -> quota.withheld().stream())
+                .min()
+                .orElse(0);
+    }
+
+    /** Does {@link SharedQuota#withheld} for the quotas that cannot rise; 0 if there is none. */
+    long withheld() {
+        return withheld;
     }
 
     /** Whether the node has shards. A server greets and may lead before its first tick, and needs an offer then. */

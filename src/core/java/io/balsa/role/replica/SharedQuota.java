@@ -3,6 +3,7 @@ package io.balsa.role.replica;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.model.Allotment.Resource;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.Hello;
 import io.balsa.protocol.QuotaOffer.Room;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.RefusedCommand;
@@ -10,6 +11,7 @@ import io.balsa.role.state.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -17,10 +19,17 @@ import java.util.stream.Stream;
 /**
  * One quota of a group that shares it with the other groups of its nodes. Each member offers room in its greetings, and
  * the leader writes the smallest offer into the log as an {@link Allotment}.
+ *
+ * <p>The leader can also estimate each offer from the reported sizes of the member's groups. The estimate replaces the
+ * offer of a member that it does not reach in both directions, caps an offer while groups of that member may grow
+ * unseen, and raises an offer that has kept commands waiting although the member has room.
  */
 final class SharedQuota {
     /** How long commands wait for a larger allotment before the replicas may refuse them. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    /** An offer that keeps commands waiting for so long is outdated, whatever the cause. */
+    private static final Duration LONGEST_STALL = PATIENCE.dividedBy(2);
 
     /** After so many rounds of greetings, the offers of the other members know what this node has seen. */
     private static final int ROUNDS_FOR_OFFERS = 4;
@@ -44,6 +53,10 @@ final class SharedQuota {
     private long scarceSince;
     private long scarceUntil;
     private long roundsSinceFull;
+    private OptionalLong withheld = OptionalLong.empty();
+
+    /** When commands had last waited for {@link #LONGEST_STALL}; empty if that was not recently. */
+    private OptionalLong stalledAt = OptionalLong.empty();
 
     SharedQuota(Node node, PeerReplicas others, AppliedIndex applied, Resource resource, QuotaPool pool) {
         this.node = node;
@@ -62,26 +75,53 @@ final class SharedQuota {
         return ceiling;
     }
 
-    /** Renews the offer. A server that lags reserves room for the state that its peers have. */
+    /** Renews the offer. A server that lags reserves room for the state of the peers that are ahead. */
     void tick() {
         long used = used();
         long demand = demand(used);
         burst = 0;
-        List<Room> heard = others.otherMembers()
-                .filter(member -> !node.peers().isQuiet(member))
-                .flatMap(member -> lastOffer(member).stream())
-                .toList();
+        if (stalledAt.isPresent() && !node.clock().isWithin(PATIENCE, stalledAt.getAsLong())) {
+            stalledAt = OptionalLong.empty();
+        }
         pool.watch(node.settings().group(), this::used);
         Room given = pool.offer(
                 node.settings().group(),
-                heard.stream().mapToLong(Room::used).reduce(used, Math::max),
-                heard.stream().mapToLong(Room::demand).reduce(demand, Math::max),
+                heardFrom(applied.get()).mapToLong(Room::used).reduce(used, Math::max),
+                heardFrom(0).mapToLong(Room::demand).reduce(demand, Math::max),
                 Math.max(
                         limit(),
                         node.committedConfiguration().decisions().limits().of(resource)));
         own = new Room(used, demand, given.offered(), given.ceiling());
         roundsSinceFull = own.ceiling() <= Math.max(limit(), used) ? 0 : roundsSinceFull + 1;
         ceiling = Quotas.smallest(offers().stream().mapToLong(Room::ceiling), true, 0);
+        withheld = ceiling > Math.max(limit(), used) ? OptionalLong.empty() : withheldByFullMembers();
+    }
+
+    private OptionalLong withheldByFullMembers() {
+        return members()
+                .filter(member -> offerOf(member)
+                        .filter(room -> room.ceiling() > 0 && room.ceiling() <= Math.max(limit(), used()))
+                        .isPresent())
+                .mapToLong(pool::withheldOn)
+                .map(bytes -> bytes > used() / Room.NEGLIGIBLE_PART ? bytes : 0)
+                .min();
+    }
+
+    /**
+     * Returns the room that this group would gain if all nodes were in reach; 0 if a member is really full. Empty while
+     * its limit can still rise.
+     */
+    OptionalLong withheld() {
+        return withheld;
+    }
+
+    /** Returns the offers of the members that are heard, and have applied this index. */
+    private Stream<Room> heardFrom(long index) {
+        return others.otherMembers()
+                .filter(member -> !node.peers().isQuiet(member))
+                .flatMap(member -> others.of(member).stream())
+                .filter(replica -> replica.appliedIndex() >= index)
+                .map(this::offerIn);
     }
 
     /** A demand that the limit covers many times counts as none, because each change of it costs greetings. */
@@ -93,23 +133,24 @@ final class SharedQuota {
     /** A shard that rested with room in transit would free it late, because a node checks many shards in turns. */
     boolean hasWork() {
         return own.demand() > 0
+                || stalledAt.isPresent()
                 || isReachedBy(used())
                 || pool.isOutdated(node.settings().group());
     }
 
-    /**
-     * Returns a test, for any thread, of whether other groups have changed what this node or a silent one can offer.
-     */
+    /** Returns a test, for any thread, of whether other groups have changed this node's offer or an estimate. */
     BooleanSupplier news() {
         String group = node.settings().group();
-        List<NodeId> silent =
-                others.otherMembers().filter(node.peers()::isQuiet).toList();
-        Supplier<List<Optional<Long>>> standIns = () -> silent.stream()
-                .map(member -> pool.standIn(member, group).map(Room::offered))
+        List<NodeId> members = members().toList();
+        List<NodeId> unreachable =
+                members().filter(member -> !isReached(member)).toList();
+        Supplier<List<Long>> estimates = () -> members.stream()
+                .filter(member -> unreachable.contains(member) || pool.withheldOn(member) > 0)
+                .flatMap(member -> pool.estimate(member, group).stream())
+                .map(Room::offered)
                 .toList();
-        List<Optional<Long>> known = standIns.get();
-        return () ->
-                pool.isOutdated(group) || (!silent.isEmpty() && !standIns.get().equals(known));
+        List<Long> known = estimates.get();
+        return () -> pool.isOutdated(group) || !estimates.get().equals(known);
     }
 
     /** Returns the limit that all members allow. An offer below the size of the state may be about to rise. */
@@ -126,22 +167,42 @@ final class SharedQuota {
     }
 
     private List<Room> offers() {
-        return Stream.concat(Stream.of(own), others.otherMembers().flatMap(member -> offerOf(member).stream()))
-                .toList();
+        return members().flatMap(member -> offerOf(member).stream()).toList();
+    }
+
+    private Stream<NodeId> members() {
+        return Stream.concat(Stream.of(node.id()), others.otherMembers());
+    }
+
+    private boolean isReached(NodeId member) {
+        return member.equals(node.id()) || node.peers().worksBothWays(member);
     }
 
     private Optional<Room> offerOf(NodeId member) {
-        Optional<Room> last = lastOffer(member);
-        return last.isEmpty() || node.peers().isQuiet(member)
-                ? pool.standIn(member, node.settings().group()).or(() -> last)
-                : last;
+        Optional<Room> last =
+                member.equals(node.id()) ? Optional.of(own) : others.of(member).map(this::offerIn);
+        if (last.isEmpty() || !isReached(member)) {
+            return estimate(member).or(() -> last);
+        }
+        Room offer = last.get();
+        if (stalledAt.isPresent()) {
+            offer = estimate(member).map(offer::raisedTo).orElse(offer);
+        }
+        return Optional.of(
+                pool.withheldOn(member) > 0
+                        ? estimate(member).map(offer::cappedAt).orElse(offer)
+                        : offer);
     }
 
-    private Optional<Room> lastOffer(NodeId member) {
-        return others.of(member).map(replica -> replica.quotaOffer()
+    private Optional<Room> estimate(NodeId member) {
+        return pool.estimate(member, node.settings().group());
+    }
+
+    private Room offerIn(Hello.Replica greeting) {
+        return greeting.quotaOffer()
                 .map(offer -> offer.of(resource))
                 .orElseGet(() -> Room.fixed(
-                        resource.of(replica.quotaBytes(), replica.diskQuota().bytes()))));
+                        resource.of(greeting.quotaBytes(), greeting.diskQuota().bytes())));
     }
 
     /**
@@ -168,6 +229,9 @@ final class SharedQuota {
         }
         scarceLimit = limit();
         scarceUntil = node.clock().now();
+        if (!node.clock().isWithin(LONGEST_STALL, scarceSince)) {
+            stalledAt = OptionalLong.of(scarceUntil);
+        }
         return hasRoom && node.clock().isWithin(PATIENCE, scarceSince);
     }
 
@@ -176,14 +240,17 @@ final class SharedQuota {
         if (!isReachedBy(used()) || mayRiseSoon()) {
             return Optional.empty();
         }
+        boolean isWithheld = withheld.orElse(0) > 0;
         return Optional.of(new Alarm(
                 Alarm.QUOTA_EXCEEDED,
                 true,
                 "the state takes " + RefusedCommand.size(used())
-                        + ", and a node of this group has no more of its " + resource.setting()
-                        + " for it, so writes that make it grow are refused",
-                ceiling > used()
-                        ? "start or drain the nodes that are down, so that other groups can give up room"
+                        + (isWithheld
+                                ? ", and the rest of " + resource.setting() + " is kept for groups out of reach"
+                                : ", and a node of this group has no more of its " + resource.setting() + " for it")
+                        + ", so writes that make it grow are refused",
+                isWithheld || ceiling > used()
+                        ? RefusedCommand.RECONNECT
                         : "delete data in any group of that node, raise its quota, or add nodes and"
                                 + " run client.sh shard balance"));
     }

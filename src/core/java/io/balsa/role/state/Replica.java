@@ -149,6 +149,9 @@ public interface Replica {
         /** Whether a request should wait a moment, because the quota of this group is about to rise. */
         boolean awaitsRoom(List<Payload> request, long unappliedBytes);
 
+        /** Returns the bytes that this group lacks only because nodes are out of reach; 0 while it can grow. */
+        long withheldRoom();
+
         /** Ends the waits of the stashed commands whose clients have gone. */
         void onAbandoned(Local.Abandoned found);
 

@@ -40,11 +40,16 @@ public enum ShardCode {
     /** It says that it is the key-value store, whose size shows whether it is empty. */
     KEY_VALUES,
 
+    /** Its state becomes empty whenever it has reached {@link #EMPTIED_AT}. */
+    EMPTYING,
+
     /** Something in its state expires three seconds after each command. */
     EXPIRING;
 
     /** By so much each command makes the state grow. */
     public static final long COMMAND_BYTES = 100;
+
+    public static final long EMPTIED_AT = 25_000;
 
     boolean isSound() {
         return this != OTHER_RECORDS && this != OTHER_STATE && this != OTHER_CLASS;
@@ -102,7 +107,7 @@ public enum ShardCode {
 
         @Override
         public long usedBytes() {
-            return applied * COMMAND_BYTES;
+            return applied * COMMAND_BYTES % (ShardCode.this == EMPTYING ? EMPTIED_AT : Long.MAX_VALUE);
         }
 
         @Override

@@ -23,6 +23,7 @@ import io.balsa.sim.server.Tuning;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -54,8 +55,9 @@ public final class ShardedCluster {
     /** The index that each lease read must see. */
     private final List<Integer> required = new ArrayList<>();
 
+    private final Map<String, List<RefusedCommand>> refusals = new TreeMap<>();
+
     private int firstToCount;
-    private int refused;
     private ActorRef<ClientReply> client;
 
     private record Sent(String group, NodeId node) {}
@@ -160,7 +162,11 @@ public final class ShardedCluster {
 
     /** Sends so many commands at once to a shard at every node. */
     public void burst(String group, int count) {
-        nodes.values().forEach(node -> IntStream.range(0, count).forEach(any -> submit(group, node, sent.size())));
+        burst(group, nodes.keySet(), count);
+    }
+
+    void burst(String group, Collection<NodeId> at, int count) {
+        at.forEach(node -> IntStream.range(0, count).forEach(any -> submit(group, node(node), sent.size())));
     }
 
     /** Sends one command to one node, and wakes no other server by that. */
@@ -205,7 +211,18 @@ public final class ShardedCluster {
 
     /** Returns how many commands were refused for the quota. */
     public int refused() {
-        return refused;
+        return refusals.values().stream().mapToInt(List::size).sum();
+    }
+
+    /** Returns the refusals of one group's commands, the oldest first. */
+    public List<RefusedCommand> refusals(String group) {
+        return refusals.computeIfAbsent(group, first -> new ArrayList<>());
+    }
+
+    /** Turns Raft's own checks off, which cost most of a run. Each shard must still have one history. */
+    public void skipRaftChecks() {
+        checksOf(SimEnvironment.GROUP).turnOff();
+        set.groups().stream().map(this::checksOf).forEach(GroupChecks::turnOff);
     }
 
     /** From now on, a node may delete the folder of a voter. */
@@ -233,7 +250,8 @@ public final class ShardedCluster {
     private Behavior<ClientReply> onReply(ClientReply reply) {
         if (reply instanceof ClientReply.Submitted done
                 && RefusedCommand.in(done, 0).isPresent()) {
-            refused++;
+            refusals(sent.get((int) reply.request()).group())
+                    .add(RefusedCommand.in(done, 0).orElseThrow());
         } else if (reply instanceof ClientReply.Queried read
                 && read.appliedIndex() < required.get((int) read.request())) {
             checks.report(new Violation("Reads are new enough", "a lease read at index " + read.appliedIndex()));

@@ -1,0 +1,25 @@
+package io.balsa.sim;
+
+import io.balsa.sim.shards.GrowingShards;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Shards grow under one-way links, splits, restarts and set-back replicas. {@code -Dsim.growth=N} runs N seeds, from
+ * {@code -Dsim.firstGrowthSeed} on.
+ */
+@Tag("long")
+final class GrowingShardsSeedsTest {
+    static LongStream seeds() {
+        return LongStream.iterate(Long.getLong("sim.firstGrowthSeed", 1), seed -> seed + 1)
+                .limit(Long.getLong("sim.growth", 5));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void writesGoOnAndTheQuotaHolds(long seed) {
+        GrowingShards.play(seed);
+    }
+}
