@@ -3,6 +3,7 @@ package io.balsa.sim;
 import io.balsa.sim.shards.GrowingShards;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,5 +22,11 @@ final class GrowingShardsSeedsTest {
     @MethodSource("seeds")
     void writesGoOnAndTheQuotaHolds(long seed) {
         GrowingShards.play(seed);
+    }
+
+    /** In this seed, commands wait for room when their leader loses its majority, and it is elected again. */
+    @Test
+    void theTimeWithoutALeaderIsNoWaitForRoom() {
+        GrowingShards.play(251);
     }
 }

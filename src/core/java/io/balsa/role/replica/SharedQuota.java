@@ -50,6 +50,9 @@ final class SharedQuota {
     /** The last limit that was too small, and when that was first and last seen. */
     private long scarceLimit = -1;
 
+    /** A wait does not go on into another term, because no limit can rise without a leader. */
+    private long scarceTerm;
+
     private long scarceSince;
     private long scarceUntil;
     private long roundsSinceFull;
@@ -224,10 +227,12 @@ final class SharedQuota {
     private boolean mayRiseSoon() {
         boolean hasRoom =
                 ceiling > Math.max(limit(), used()) || (roundsSinceFull < ROUNDS_FOR_OFFERS && pool.hasRoom());
-        if (!hasRoom || limit() > scarceLimit || !node.clock().isWithin(PATIENCE, scarceUntil)) {
+        boolean isNewWait = limit() > scarceLimit || node.currentTerm() != scarceTerm;
+        if (!hasRoom || isNewWait || !node.clock().isWithin(PATIENCE, scarceUntil)) {
             scarceSince = node.clock().now();
         }
         scarceLimit = limit();
+        scarceTerm = node.currentTerm();
         scarceUntil = node.clock().now();
         if (!node.clock().isWithin(LONGEST_STALL, scarceSince)) {
             stalledAt = OptionalLong.of(scarceUntil);
