@@ -62,11 +62,13 @@ final class KnownSizes {
         sizes.forEach((group, size) -> {
             if (reporting.contains(group)) {
                 firstSizes.putIfAbsent(group, size);
-            } else {
+            } else if (unreachable > 0) {
                 ages.put(group, current.contains(group) ? now : outdated.getOrDefault(group, BEFORE_START));
             }
         });
-        return new KnownSizes(new Moment(now.number() + 1, sizes), firstSizes, reporting, ages, unreachable);
+        // While all nodes are in reach, a group without a report has no leader, and so cannot grow.
+        Set<String> known = unreachable == 0 ? sizes.keySet() : reporting;
+        return new KnownSizes(new Moment(now.number() + 1, sizes), firstSizes, known, ages, unreachable);
     }
 
     long of(String group) {

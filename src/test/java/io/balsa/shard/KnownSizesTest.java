@@ -42,6 +42,17 @@ final class KnownSizesTest {
     }
 
     @Test
+    void growthWhileAllNodesAreInReachUsesUpNoPart() {
+        Map<String, Long> grown = Map.of("a", 500L, "b", 100L, "c", 200L);
+        Set<String> withLeader = Set.of("a", "b");
+
+        KnownSizes later =
+                known.next(SIZES, withLeader, 0).next(grown, withLeader, 0).next(grown, withLeader, 1);
+
+        assertThat(later.withheld(LIMIT, ALL)).isEqualTo(100);
+    }
+
+    @Test
     void aNodeThatHasNeverKnownASizeAllowsAnEighthOfTheQuota() {
         KnownSizes started = KnownSizes.NONE
                 .next(Map.of("a", 0L, "b", 0L, "c", 200L), Set.of(), 1)
