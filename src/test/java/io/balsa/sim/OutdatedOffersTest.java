@@ -7,6 +7,7 @@ import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Pulse;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimRoute;
@@ -110,6 +111,43 @@ final class OutdatedOffersTest {
                     .asString()
                     .contains("the leader waits for " + follower());
         }
+    }
+
+    @Test
+    void aLatePulseMakesNoMemberOfAnIdleShardMissing() {
+        start(3, 2, ShardCode.USUAL);
+        ShardedNode leader = cluster.node(layout.replicas().get(0).get(0));
+        pass(3000);
+        cluster.write(FIRST, leader);
+        pass(3000);
+
+        leader.drop(Pulse.class::isInstance);
+
+        for (int round = 0; round < 20; round++) {
+            pass(50);
+            assertThat(leader.shards().led().get(0).missing()).isEmpty();
+        }
+    }
+
+    @Test
+    void aFailoverAndARestartBesideADeadNodeRefuseNoWrite() {
+        start(3, 3, ShardCode.USUAL);
+        write(FIRST, 25);
+        ShardedNode dead = cluster.node(layout.replicas().get(1).get(0));
+        dead.kill();
+        write(FIRST, 8);
+        assertThat(cluster.refused()).as("in the failover").isZero();
+
+        cluster.nodes().forEach(ShardedNode::kill);
+        cluster.nodes().stream().filter(node -> node != dead).forEach(ShardedNode::boot);
+        long before = cluster.sizeOf(FIRST);
+        for (int round = 0; round < 60; round++) {
+            cluster.burst(FIRST, 1);
+            pass(50);
+        }
+
+        assertThat(cluster.refusals(FIRST)).isEmpty();
+        assertThat(cluster.sizeOf(FIRST)).isGreaterThan(before);
     }
 
     @Test

@@ -196,9 +196,12 @@ public final class PeerLink {
         return vouch.contact().map(Pulse.Contact::latestDelay).orElseGet(delay::latestNanos);
     }
 
-    /** Whether the peer is heard, and hears this server as far as its greetings or pulses tell. */
+    /**
+     * Whether the peer is heard, and hears this server. Where pulses tell that, the greetings do not, because they are
+     * too rare to echo each other.
+     */
     boolean worksBothWays() {
-        return !isQuiet() && !(vouch.holds() ? vouch.contact().orElseThrow().isOneWay() : delay.isOneWay());
+        return !isQuiet() && !vouch.contact().map(Pulse.Contact::isOneWay).orElseGet(delay::isOneWay);
     }
 
     /** The delay in nanoseconds with which the peer reaches a majority, as its last {@link Hello} says. */
