@@ -24,6 +24,12 @@ final class GrowingShardsSeedsTest {
         GrowingShards.play(seed);
     }
 
+    /** In this seed, shards of one node grow on both sides of a split. */
+    @Test
+    void theSidesOfASplitShareTheRoom() {
+        GrowingShards.play(9);
+    }
+
     /** In this seed, commands wait for room when their leader loses its majority, and it is elected again. */
     @Test
     void theTimeWithoutALeaderIsNoWaitForRoom() {

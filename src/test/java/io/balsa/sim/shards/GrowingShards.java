@@ -31,10 +31,13 @@ public final class GrowingShards {
     private static final long QUOTA = 40_000;
     private static final Duration ROUND = Duration.ofMillis(200);
 
-    /** The clients of a shard add up to a tenth of the quota in each second. */
+    /** The clients of a shard send a tenth of the quota in each second. About a third of that need not wait. */
     private static final int COMMANDS_IN_ROUND = 8;
 
     private static final int ROUNDS_WITH_FAULT = 60;
+
+    /** A split lasts so much longer, so that its two sides could exceed the quota together. */
+    private static final int MORE_ROUNDS_WITH_SPLIT = 90;
 
     /** The part of the promised room that a shard must have before it refuses a write or stops growing. */
     private static final double NEARLY_ALL = 0.85;
@@ -62,7 +65,11 @@ public final class GrowingShards {
         SPLIT,
         ONE_WAY_LINKS,
         ONE_WAY_SPLIT,
-        MUTE_NODE
+        MUTE_NODE;
+
+        boolean isSplit() {
+            return this == SPLIT || this == ONE_WAY_SPLIT;
+        }
     }
 
     private GrowingShards(long seed, int nodes) {
@@ -79,8 +86,7 @@ public final class GrowingShards {
 
     public static void play(long seed) {
         Fault fault = Fault.values()[(int) ((seed - 1) % Fault.values().length)];
-        boolean isSplit = fault == Fault.SPLIT || fault == Fault.ONE_WAY_SPLIT;
-        new GrowingShards(seed, isSplit || seed % 2 == 0 ? 5 : 3).play(fault, seed % 3 == 0);
+        new GrowingShards(seed, fault.isSplit() || seed % 2 == 0 ? 5 : 3).play(fault, seed % 3 == 0);
     }
 
     private void play(Fault fault, boolean setsBack) {
@@ -102,6 +108,7 @@ public final class GrowingShards {
             restart(cluster.node(shuffled(all).get(0)));
         }
         grow(ROUNDS_WITH_FAULT * 2 / 3 - LAST_ROUNDS, COMMANDS_IN_ROUND);
+        grow(fault.isSplit() ? MORE_ROUNDS_WITH_SPLIT : 0, COMMANDS_IN_ROUND);
         requireGrowth();
         assertThat(cluster.nodes())
                 .allSatisfy(node -> assertThat(node.failure()).isEmpty());
