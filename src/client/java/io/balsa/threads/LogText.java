@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,7 +47,7 @@ public final class LogText {
         if (all.stream().noneMatch(LogText::hasControl)) {
             return failure;
         }
-        Map<Throwable, Throwable> copies = new IdentityHashMap<>();
+        IdentityHashMap<Throwable, Throwable> copies = new IdentityHashMap<>();
         all.forEach(one -> copies.put(one, new Escaped(one)));
         copies.forEach((one, copy) -> {
             Stream.ofNullable(copies.get(one.getCause()))
