@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * }</pre>
  *
  * <p>An event is confirmed when the handler has returned. If it throws, it gets the same event again, after a pause
- * that grows from 0.1 to 30 seconds. After three failures, or when one call takes 30 seconds, the cluster raises the
+ * that grows from 0.1 to 30 seconds. The other shards of a set go on meanwhile. After three failures, or when one call takes 30 seconds, the cluster raises the
  * alarm {@code reader-stuck}. No event is skipped, unless an operator confirms it.
  *
  * <p>Start it in each instance of a program. The instances hold an {@link Election}, so that only one is active.
@@ -52,7 +52,7 @@ public final class EventReader implements AutoCloseable {
      * oldest event that is kept.
      *
      * @param reader the name, as for {@link TypedClient#events(String, Class)}
-     * @param type a record, or a sealed interface of all records that the state machine emits
+     * @param type the events that it wants, as for {@link TypedClient#events(String, Class)}
      * @throws IllegalArgumentException when the name or the type is invalid
      */
     public static <E> EventReader start(TypedClient machine, String reader, Class<E> type, Handler<E> handler) {
@@ -61,11 +61,11 @@ public final class EventReader implements AutoCloseable {
 
     /**
      * Starts a reader for a handler that stores {@link Event#bookmark} in one transaction with its results, and so
-     * handles each event exactly once.
+     * handles each event exactly once. It need store nothing for an event that has no result.
      *
      * @param stored returns the stored bookmark; null or "0" before the first. It is called whenever this instance
-     *     becomes active and after each failure, but never while the handler runs. It may block and throw, as the
-     *     handler may
+     *     becomes active, after each failure, and before events are confirmed, but never while the handler runs. It may
+     *     block and throw, as the handler may
      */
     public static <E> EventReader start(
             TypedClient machine, String reader, Class<E> type, Callable<String> stored, Handler<E> handler) {
@@ -81,7 +81,7 @@ public final class EventReader implements AutoCloseable {
      * Completes when this reader or its connection was closed. It waits through outages and upgrades.
      *
      * @return fails with a {@link io.balsa.client.RefusedException} when the reader cannot continue without skipping
-     *     events: it was removed, its bookmark is from another cluster, or it lacks the record of an event. The error
+     *     events: it or its set was removed, its bookmark is from another cluster, or it lacks the record of an event. The error
      *     is also logged
      */
     public CompletionStage<Void> whenStopped() {
@@ -90,6 +90,7 @@ public final class EventReader implements AutoCloseable {
 
     /**
      * Lets another instance take over. A handler that is running has five seconds to finish, and is then interrupted.
+     * No other instance begins before it has returned, for which this method waits up to 30 seconds more.
      * The cluster continues to keep the events for this name, until {@link TypedClient#removeReader}.
      */
     @Override

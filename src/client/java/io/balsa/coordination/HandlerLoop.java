@@ -8,6 +8,8 @@ import io.balsa.threads.Waits;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -24,6 +26,9 @@ final class HandlerLoop<E> {
     private static final int STUCK_AFTER = 3;
     private static final int YIELD_AFTER = 5;
 
+    /** Stands for the shard of a failure that concerns no event. */
+    private static final int NO_SHARD = -1;
+
     private final ReaderInstance<E> instance;
     private final EventReader.Handler<E> handler;
     private final Thread thread;
@@ -32,12 +37,11 @@ final class HandlerLoop<E> {
     private boolean isHandling;
     private boolean wasInterrupted;
 
+    /** The event that the program has not got past, for each shard that has one. */
+    private final Map<Integer, Failing> failing = new HashMap<>();
+
     /** How often the program has failed since it first got the event at this position. */
-    private int failures;
-
-    private long position;
-
-    private int shard;
+    private record Failing(long position, int count) {}
 
     /** The program could not say where it has got to. */
     private static final class UnreadableBookmark extends RuntimeException {
@@ -113,10 +117,11 @@ final class HandlerLoop<E> {
             instance.next().toCompletableFuture().join().ifPresentOrElse(this::handle, () -> closing.complete(null));
         } catch (CompletionException failure) {
             if (failure.getCause() instanceof UnreadableBookmark unreadable) {
-                reportIfRepeated(0, "reading its bookmark", unreadable.getCause());
-                pauseAfter("to read its bookmark", unreadable.getCause());
+                reportIfRepeated(NO_SHARD, 0, "reading its bookmark", unreadable.getCause());
+                pauseAfter(NO_SHARD, "to read its bookmark", unreadable.getCause());
             } else if (Operation.isClientRefused(failure)) {
-                pauseAfter("to get access", failure.getCause());
+                count(NO_SHARD, 0);
+                pauseAfter(NO_SHARD, "to get access", failure.getCause());
             } else {
                 throw failure;
             }
@@ -129,14 +134,10 @@ final class HandlerLoop<E> {
             return;
         }
         Optional<Throwable> failure = leaveHandler(event, call(event));
-        if (failure.isEmpty()) {
-            failures = event.shard() == shard ? 0 : failures; // other shards may come between two attempts
-        } else if (!closing.isDone()) {
-            failures = event.shard() == shard && event.position() != position ? 0 : failures;
-            position = event.position();
-            shard = event.shard();
-            reportIfRepeated(event.position(), "its handler", failure.get());
-            pauseAfter("on the event at " + instance.placeOf(event), failure.get());
+        failing.remove(NO_SHARD);
+        if (failure.isPresent() && !closing.isDone()) {
+            reportIfRepeated(event.shard(), event.position(), "its handler", failure.get());
+            pauseAfter(event.shard(), "on the event at " + instance.placeOf(event), failure.get());
         }
     }
 
@@ -161,10 +162,18 @@ final class HandlerLoop<E> {
         });
     }
 
-    private void reportIfRepeated(long at, String what, Throwable failure) {
-        if (failures + 1 >= STUCK_AFTER) {
-            instance.reportStuck(at, what + " throws " + failure);
+    private void reportIfRepeated(int shard, long position, String what, Throwable failure) {
+        if (count(shard, position) >= STUCK_AFTER) {
+            instance.reportStuck(position, what + " throws " + failure);
         }
+    }
+
+    /** Counts a failure, and returns how many there have been at this position. Other events may come in between. */
+    private int count(int shard, long position) {
+        Failing last = failing.get(shard);
+        int count = last == null || last.position() != position ? 1 : Math.min(last.count() + 1, Short.MAX_VALUE);
+        failing.put(shard, new Failing(position, count));
+        return count;
     }
 
     private synchronized boolean enterHandler() {
@@ -192,17 +201,20 @@ final class HandlerLoop<E> {
         }
     }
 
-    private void pauseAfter(String what, Throwable failure) {
-        failures = Math.min(failures + 1, Short.MAX_VALUE);
+    /** The other shards of a set get only the shortest pause, which limits the attempts when all of them fail. */
+    private void pauseAfter(int shard, String what, Throwable failure) {
+        int failures = failing.get(shard).count();
         Duration pause = PAUSE.after(failures);
         LOG.warn("{} has failed {}, and tries again in {} ms", instance, what, pause.toMillis(), failure);
+        boolean isOfShard = shard != NO_SHARD && instance.pauseShard(shard, pause);
         Waits.uninterruptibly(instance.rewind(failures >= YIELD_AFTER), CLUSTER_TIMEOUT);
-        CompletableFuture<Void> over = TimerThread.pause(pause);
+        CompletableFuture<Void> over = TimerThread.pause(isOfShard ? PAUSE.after(1) : pause);
         CompletableFuture.anyOf(closing, over).join();
         over.cancel(false);
     }
 
-    void close(Duration limit) {
+    /** While the handler runs, only its own thread leaves the election, so that no successor runs beside it. */
+    void close(Duration beforeInterrupt) {
         boolean isIdle;
         synchronized (this) {
             closing.complete(null);
@@ -211,9 +223,14 @@ final class HandlerLoop<E> {
         if (isIdle) {
             instance.close();
         }
-        if (Thread.currentThread() != thread && !Waits.uninterruptibly(stopped, limit)) {
+        if (Thread.currentThread() != thread && !Waits.uninterruptibly(stopped, beforeInterrupt)) {
             interruptHandler();
-            Waits.uninterruptibly(instance.close(), CLUSTER_TIMEOUT);
+            if (!Waits.uninterruptibly(stopped, ReaderInstance.SLOW)) {
+                LOG.warn(
+                        "{} is closed, but its handler has not returned. No other instance takes over until it does,"
+                                + " or the connection is closed",
+                        instance);
+            }
         }
     }
 }

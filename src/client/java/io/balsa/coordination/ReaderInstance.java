@@ -13,12 +13,15 @@ import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -38,7 +41,10 @@ public final class ReaderInstance<E> {
 
     private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
     private static final Duration WAIT = Duration.ofMinutes(1);
-    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration ABRUPT_DRAIN = Duration.ofSeconds(2);
+
+    /** While events are queued, the stored bookmark is read at this interval, and not after each of them. */
+    private static final Duration BETWEEN_READS = Duration.ofSeconds(1);
 
     private final Connection connection;
     private final TypedClient client;
@@ -52,6 +58,17 @@ public final class ReaderInstance<E> {
     private final Queue<Event<E>> fetched = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+    /** The newest read of the stored bookmark for a confirmation. These reads run in turn, and do not fail. */
+    private final AtomicReference<CompletableFuture<Void>> storedRead =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
+
+    /** What the next of those reads confirms; null if none is queued. */
+    private final AtomicReference<Bookmarks> queued = new AtomicReference<>();
+
+    /** For each shard in which the program has failed, the pause before it gets that event again. */
+    private final Map<Integer, CompletableFuture<Void>> pauses = new ConcurrentHashMap<>();
+
     private volatile boolean closed;
 
     /** Null before the first subscription. */
@@ -71,6 +88,8 @@ public final class ReaderInstance<E> {
     private volatile Bookmarks begunAt = Bookmarks.CONFIRMED;
     private volatile Bookmarks refusedAt = Bookmarks.CONFIRMED;
     private volatile Bookmarks confirmed = NOTHING;
+    private volatile Bookmarks lastStored = NOTHING;
+    private volatile long readAt = System.nanoTime();
     private volatile CompletionStage<?> lastConfirmation = CompletableFuture.completedFuture(null);
     private volatile Runnable onLost = () -> {};
 
@@ -142,6 +161,8 @@ public final class ReaderInstance<E> {
         } else if (!election.isActive()) {
             isSubscribed = false;
             continueAfter(election.campaign(), result);
+        } else if (!storedRead.get().isDone()) { // the program's handler must not run meanwhile
+            continueAfter(storedRead.get(), result);
         } else if (!isSubscribed) {
             continueAfter(subscribeAgain(), result);
         } else if (fetched.isEmpty()) {
@@ -209,32 +230,48 @@ public final class ReaderInstance<E> {
     }
 
     private CompletionStage<Void> subscribeAgain() {
-        return lastConfirmation.thenCompose(ended -> start.get()).thenAccept(this::subscribe);
+        return confirmations().thenCompose(ended -> start.get()).thenAccept(this::subscribe);
     }
 
     private synchronized void subscribe(Bookmarks after) {
         if (!closed) {
             Optional.ofNullable(events).ifPresent(EventSubscription::close);
             fetched.clear();
-            if (!registersAtOnce && after.areBehind(confirmed)) { // the program has lost what it had stored
+            if (!registersAtOnce && mayHaveLostResults(after)) {
                 handedOut = NOTHING;
             }
             events = subscriptions.apply(after);
+            pauses.values().removeIf(CompletableFuture::isDone);
+            pauses.forEach(events::postpone);
+            lastStored = after;
             begunAt = after;
             isSubscribed = true;
         }
     }
 
+    /**
+     * A bookmark is also behind after events without a result. In that doubt, events are handed out again only if the
+     * program is not still handling any.
+     */
+    private boolean mayHaveLostResults(Bookmarks stored) {
+        return stored.areBehind(lastStored) || (stored.areBehind(confirmed) && !confirmed.areBehind(handedOut));
+    }
+
     private void onFetched(List<Event<E>> some) {
         failures.onAnswer();
         wasRegistered = true;
+        refusedAt = Bookmarks.CONFIRMED;
+        boolean isConfirmationLost = false;
         for (Event<E> event : some) {
             failures.onEvents();
             if (!isHandedOut(event)) {
                 fetched.add(event);
             } else if (event.position() <= confirmed.in(event.shard()).position()) {
-                sendConfirmation(confirmed); // the first one was lost with an earlier term
+                isConfirmationLost = true; // with an earlier term
             }
+        }
+        if (isConfirmationLost) {
+            sendConfirmation(confirmed);
         }
     }
 
@@ -263,7 +300,9 @@ public final class ReaderInstance<E> {
     /** Says that the program has handled this event, and all that it has got before. */
     public void confirm(Event<E> event) {
         Bookmarks handled = event.bookmarks();
-        sendConfirmation(handled);
+        if (registersAtOnce || closed || fetched.isEmpty() || System.nanoTime() - readAt > BETWEEN_READS.toNanos()) {
+            sendConfirmation(handled);
+        }
         confirmed = handled;
         checkDrained();
     }
@@ -275,7 +314,49 @@ public final class ReaderInstance<E> {
     }
 
     private void sendConfirmation(Bookmarks handled) {
-        lastConfirmation = events.confirm(handled).exceptionally(repeatedLater -> null);
+        if (registersAtOnce) {
+            send(handled, handled);
+        } else if (queued.getAndSet(handled) == null) {
+            CompletableFuture<Void> read = new CompletableFuture<>();
+            Future<?> unused = storedRead
+                    .getAndSet(read)
+                    .thenCompose(before -> confirmWithStored())
+                    .exceptionally(this::onUnreadableBookmark)
+                    .thenRun(() -> read.complete(null));
+        }
+    }
+
+    /**
+     * Tells the cluster which bookmark the program has now, so that it accepts this one at the next start, and no older
+     * one. If the bookmark has gone back, a new subscription finds out whether the lost events are still kept.
+     */
+    private CompletionStage<Void> confirmWithStored() {
+        readAt = System.nanoTime();
+        Bookmarks handled = queued.getAndSet(null);
+        return start.get().thenAccept(stored -> {
+            if (stored.areBehind(lastStored)) {
+                isSubscribed = false;
+            } else {
+                lastStored = stored;
+                send(handled, stored);
+            }
+        });
+    }
+
+    /** The database may come back without its last commits, so the events since the last read are not confirmed. */
+    private Void onUnreadableBookmark(Throwable failure) {
+        failures.warn("cannot read its bookmark, and subscribes again", String.valueOf(Waits.causeOf(failure)));
+        isSubscribed = false;
+        return null;
+    }
+
+    private void send(Bookmarks handled, Bookmarks stored) {
+        lastConfirmation = events.confirm(handled, stored).exceptionally(repeatedLater -> null);
+    }
+
+    /** Completes when the confirmations so far have ended. It does not fail. */
+    private CompletionStage<?> confirmations() {
+        return storedRead.get().thenCompose(read -> lastConfirmation);
     }
 
     /** Raises an alarm in the cluster until the event is confirmed. Position 0 stands for the next one. */
@@ -297,7 +378,18 @@ public final class ReaderInstance<E> {
     CompletionStage<?> rewind(boolean yields) {
         handedOut = NOTHING;
         isSubscribed = false;
-        return yields ? lastConfirmation.thenCompose(ended -> election.resign()) : lastConfirmation;
+        return yields ? confirmations().thenCompose(ended -> election.resign()) : confirmations();
+    }
+
+    /**
+     * Gets no events of one shard for a time, from the next {@link #rewind} on. Returns false, and does nothing, for
+     * the reader of a single group.
+     */
+    boolean pauseShard(int number, Duration time) {
+        client.set()
+                .ifPresent(any ->
+                        pauses.put(number, connection.runtime().pause(time).toCompletableFuture()));
+        return client.set().isPresent();
     }
 
     /** Lets another instance take over after the last confirmation. The stage completes then, and does not fail. */
@@ -306,7 +398,16 @@ public final class ReaderInstance<E> {
         return closeWhenDrained();
     }
 
-    /** Does {@link #close} for a program that may still be handling events, and gives it a moment to confirm them. */
+    /** Does {@link #close} for a program that has failed or is terminated, and gives it a moment to confirm. */
+    public CompletionStage<?> closeAbruptly() {
+        Future<?> unused = TimerThread.completeAfter(drained, null, ABRUPT_DRAIN);
+        return closeWhenDrained();
+    }
+
+    /**
+     * Does {@link #close} for a program that may still be handling events. This instance stays elected until the
+     * program has confirmed them, or counts as {@linkplain #SLOW hanging}.
+     */
     public CompletionStage<?> closeWhenDrained() {
         synchronized (this) {
             if (closed) {
@@ -317,8 +418,8 @@ public final class ReaderInstance<E> {
         election.endCampaign();
         Optional.ofNullable(events).ifPresent(EventSubscription::close);
         checkDrained();
-        Future<?> unused = TimerThread.completeAfter(drained, null, DRAIN_TIMEOUT)
-                .thenCompose(over -> lastConfirmation)
+        Future<?> unused = TimerThread.completeAfter(drained, null, SLOW)
+                .thenCompose(over -> confirmations())
                 .thenCompose(ended -> election.leave())
                 .whenComplete((done, expiresLater) -> left.complete(null));
         return left;

@@ -42,7 +42,7 @@ public final class FormatLevel {
      */
     public static final int SIXTH = 6;
 
-    /** The level of 1.3.0. */
+    /** The level of 1.3.0. A reader of events keeps the position that its program has stored. */
     public static final int SEVENTH = 7;
 
     /** The newest level that this version can read. */

@@ -13,7 +13,11 @@ interface EventFeed<E> {
 
     CompletionStage<?> registration();
 
-    CompletionStage<Void> confirm(Bookmarks handled);
+    /** @param stored where the program begins again; the handled events after it had no result */
+    CompletionStage<Void> confirm(Bookmarks handled, Bookmarks stored);
+
+    /** Reads nothing from one shard of a set until a stage has completed. Call it before the first {@link #next}. */
+    default void postpone(int shard, CompletionStage<?> until) {}
 
     void close();
 

@@ -36,8 +36,8 @@ public final class EventSubscription<E> implements AutoCloseable {
      * it: the next call then returns its events. Once a stage has completed normally, the cluster knows the reader.
      *
      * @return fails with a {@link RefusedException} when the state machine emits no events, the reader was removed, the
-     *     cluster does not have the reader's position, or the next event is not of this subscription's type. No event
-     *     is ever skipped. Fails with an {@link UnavailableException} when the reader could not be added, which the
+     *     cluster does not have the reader's position, the set was removed, or the program lacks the record of the next
+     *     event. Fails with an {@link UnavailableException} when the reader could not be added, which the
      *     next call retries, and when the subscription or its client is closed. For a set it also does so if a shard
      *     does not answer at the end of the wait
      * @throws IllegalStateException when the stage of the last call is still waiting for events
@@ -64,7 +64,8 @@ public final class EventSubscription<E> implements AutoCloseable {
         if (feed instanceof SetEvents) {
             throw new IllegalArgumentException("each shard has its own positions: pass the event to confirm");
         }
-        return confirm(Bookmarks.of(new Bookmark(position, Bookmark.NO_SOURCE)));
+        Bookmarks handled = Bookmarks.of(new Bookmark(position, Bookmark.NO_SOURCE));
+        return confirm(handled, handled);
     }
 
     /**
@@ -72,12 +73,19 @@ public final class EventSubscription<E> implements AutoCloseable {
      * any shard.
      */
     public CompletionStage<Void> confirm(Event<E> event) {
-        return confirm(event.bookmarks());
+        return confirm(event.bookmarks(), event.bookmarks());
     }
 
+    /** @param stored where the program begins again; the handled events after it had no result */
     @InternalApi
-    public CompletionStage<Void> confirm(Bookmarks handled) {
-        return feed.confirm(handled);
+    public CompletionStage<Void> confirm(Bookmarks handled, Bookmarks stored) {
+        return feed.confirm(handled, stored);
+    }
+
+    /** Reads nothing from one shard of a set until a stage has completed. Call it before the first {@link #next}. */
+    @InternalApi
+    public void postpone(int shard, CompletionStage<?> until) {
+        feed.postpone(shard, until);
     }
 
     /**

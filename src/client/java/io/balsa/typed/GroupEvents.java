@@ -24,7 +24,7 @@ final class GroupEvents<E> implements EventFeed<E> {
     private final ReaderRequests requests;
     private final String reader;
     private final Supplier<CompletionStage<Long>> register;
-    private final Decoder<E> decoder;
+    private final WantedEvents<E> wanted;
     private final Confirmations confirmations;
     private final AtomicLong reportedUnreadable = new AtomicLong();
 
@@ -37,22 +37,40 @@ final class GroupEvents<E> implements EventFeed<E> {
     /** The position of the last event that was read before that stage; 0 before the first. */
     private Bookmark read = new Bookmark(0, Bookmark.NO_SOURCE);
 
+    /** All events from {@link #read} up to this one, if it is later, are of kinds that the reader does not want. */
+    private Bookmark passed = read;
+
+    /** The newest position that the program has confirmed, and the newest that it has stored. */
+    private long handled;
+
+    private volatile long stored;
     private boolean closed;
 
-    /** Makes an event from the name of its record, a blank, and the record. */
-    interface Decoder<E> {
-        E decode(byte[] event) throws IOException;
-    }
-
-    /** @param register adds the reader, and returns the position after which it goes on */
-    GroupEvents(BalsaClient client, String reader, Supplier<CompletionStage<Long>> register, Decoder<E> decoder) {
+    /**
+     * @param register adds the reader, and returns the position after which it goes on
+     * @param hasBookmark whether the program will begin at its stored position again
+     */
+    GroupEvents(
+            BalsaClient client,
+            String reader,
+            Supplier<CompletionStage<Long>> register,
+            WantedEvents<E> wanted,
+            boolean hasBookmark) {
         this.client = client;
         this.requests = new ReaderRequests(client);
         this.reader = reader;
         this.register = register;
-        this.decoder = decoder;
-        this.confirmations = new Confirmations(client, position -> requests.confirm(reader, position));
+        this.wanted = wanted;
+        this.confirmations = new Confirmations(client, position -> send(position, hasBookmark));
         this.registered = register.get().toCompletableFuture();
+    }
+
+    /** A cluster that cannot keep the stored position must keep the events after it instead. */
+    private CompletionStage<Long> send(long position, boolean hasBookmark) {
+        long last = stored;
+        return position <= last
+                ? requests.confirm(reader, position)
+                : requests.pass(reader, position, last, hasBookmark ? last : position);
     }
 
     @Override
@@ -77,7 +95,18 @@ final class GroupEvents<E> implements EventFeed<E> {
     private synchronized Bookmark replaceStage(CompletableFuture<List<Event<E>>> fresh) {
         EventFeed.lastTaken(stage).ifPresent(last -> read = new Bookmark(last.position(), last.source()));
         stage = fresh;
-        return read;
+        return reached();
+    }
+
+    private synchronized Bookmark reached() {
+        return passed.position() > read.position() ? passed : read;
+    }
+
+    /** Asks again where the reader goes on, before the first {@link #next}. An operator may have moved it since. */
+    synchronized void registerAgain() {
+        if (!closed) {
+            registered = register.get().toCompletableFuture();
+        }
     }
 
     /** Completes when the cluster knows the reader. It tries again if the last attempt has failed. */
@@ -94,14 +123,11 @@ final class GroupEvents<E> implements EventFeed<E> {
 
     /** Asks whether the open call of {@link #next} has events to return. */
     CompletionStage<Boolean> hasNext() {
-        Bookmark last;
-        synchronized (this) {
-            last = read;
-        }
+        Bookmark last = reached();
         return registration()
                 .thenCompose(begin -> requests.read(
                         reader, new Bookmark(Math.max(begin, last.position()), last.source()), Duration.ZERO))
-                .thenApply(events -> !events.isEmpty());
+                .thenApply(events -> events.stream().anyMatch(event -> wanted.includes(event.value())));
     }
 
     private void ask(Bookmark after, long until, CompletableFuture<List<Event<E>>> result) {
@@ -113,10 +139,14 @@ final class GroupEvents<E> implements EventFeed<E> {
         requests.read(reader, after, Duration.ofNanos(wait))
                 .thenApply(this::decode)
                 .whenComplete((events, failure) -> {
+                    Bookmark next = reached();
                     if (failure != null && !Polling.mayPass(client, failure)) {
                         result.completeExceptionally(Waits.causeOf(failure));
                     } else if (failure == null && !events.isEmpty()) {
                         result.complete(events);
+                    } else if (next.position() > after.position()
+                            && askedAt - until < client.connection().timeout().toNanos()) {
+                        ask(next, until, result); // wanted events may be behind those that it has passed over
                     } else if (System.nanoTime() - until >= 0) {
                         result.complete(List.of());
                     } else {
@@ -125,19 +155,36 @@ final class GroupEvents<E> implements EventFeed<E> {
                 });
     }
 
-    /** Returns the events before one that cannot be read, and fails when that one is the first. */
+    /** Returns the wanted events before one that cannot be read, and fails when that one is the first of all. */
     private List<Event<E>> decode(List<Event<byte[]>> encoded) {
         List<Event<E>> events = new ArrayList<>(encoded.size());
+        int count = 0;
         try {
             for (Event<byte[]> one : encoded) {
-                events.add(one.with(decoder.decode(one.value())));
+                wanted.decode(one.value()).map(one::with).ifPresent(events::add);
+                count++;
             }
         } catch (IOException e) {
-            if (events.isEmpty()) {
+            if (count == 0) {
                 throw unreadable(encoded.get(0), e);
             }
         }
+        if (events.isEmpty() && count > 0) {
+            passOver(encoded.get(count - 1));
+        }
         return List.copyOf(events);
+    }
+
+    /** Confirms unwanted events, but only once the program has confirmed all wanted ones before them. */
+    private void passOver(Event<byte[]> last) {
+        boolean isAllHandled;
+        synchronized (this) {
+            passed = last.position() > passed.position() ? new Bookmark(last.position(), last.source()) : passed;
+            isAllHandled = !closed && handled >= read.position();
+        }
+        if (isAllHandled) {
+            CompletionStage<Void> unused = confirmations.add(last.position());
+        }
     }
 
     private RefusedException unreadable(Event<byte[]> event, IOException why) {
@@ -148,12 +195,18 @@ final class GroupEvents<E> implements EventFeed<E> {
                 Refusal.FAILED_QUERY,
                 "the event at position " + event.position() + " cannot be read (" + TypedClient.firstLine(why)
                         + "); give the reader the records that version " + event.version()
-                        + " of the machine emits. The event is kept");
+                        + " of the machine emits, as one sealed interface. The event is kept");
     }
 
     @Override
-    public CompletionStage<Void> confirm(Bookmarks handled) {
-        return confirmations.add(handled.in(0).position());
+    public CompletionStage<Void> confirm(Bookmarks upTo, Bookmarks inProgram) {
+        long position = upTo.in(0).position();
+        synchronized (this) {
+            stored = Math.max(stored, Math.min(position, inProgram.in(0).position()));
+            handled = Math.max(handled, position);
+            position = position >= read.position() ? Math.max(position, passed.position()) : position;
+        }
+        return confirmations.add(position);
     }
 
     @Override

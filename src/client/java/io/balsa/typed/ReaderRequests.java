@@ -134,6 +134,19 @@ public final class ReaderRequests {
                 .thenApply(applied -> done(applied, reader, position).position());
     }
 
+    /**
+     * Confirms events of which those after the stored position had no result.
+     *
+     * @param otherwise the position to confirm below format level 7, where the cluster keeps no stored position
+     */
+    CompletionStage<Long> pass(String reader, long position, long stored, long otherwise) {
+        return client.submit(new EffectRequest.Pass(reader, position, stored).encode())
+                .thenCompose(applied -> RequestFormat.refusedBy(applied.reply()).isPresent()
+                        ? confirm(reader, otherwise)
+                        : CompletableFuture.completedFuture(
+                                done(applied, reader, position).position()));
+    }
+
     /** Returns the next events as soon as there are any. Returns none when the wait is over, and perhaps earlier. */
     public CompletionStage<List<Event<byte[]>>> read(String reader, Bookmark after, Duration wait) {
         return ask(reader, after.position(), wait).thenCompose(applied -> {

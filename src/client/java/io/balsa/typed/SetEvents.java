@@ -9,7 +9,9 @@ import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +27,7 @@ final class SetEvents<E> implements EventFeed<E> {
     private final BalsaClient client;
     private final Deferred<PerShard<Shard>> shards;
     private final List<Shard> opened = new ArrayList<>();
+    private final Map<Integer, CompletionStage<?>> postponed = new HashMap<>();
 
     /** The stage of the last {@link #next}. Its events count as read only if it has completed with them. */
     private CompletableFuture<List<Event<E>>> stage = CompletableFuture.completedFuture(List.of());
@@ -92,6 +95,11 @@ final class SetEvents<E> implements EventFeed<E> {
     }
 
     @Override
+    public synchronized void postpone(int shard, CompletionStage<?> until) {
+        postponed.put(shard, until);
+    }
+
+    @Override
     public CompletionStage<List<Event<E>>> next(Duration wait) {
         long until = Polling.endOf(wait);
         CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
@@ -99,7 +107,7 @@ final class SetEvents<E> implements EventFeed<E> {
         shards.send(all -> {
                     Duration left = Duration.ofNanos(Math.max(0, until - System.nanoTime()));
                     poll(all);
-                    TimerThread.unlessDone(fresh, left, () -> endWait(all, fresh));
+                    endWaitAfter(left, all, fresh);
                     return CompletableFuture.completedFuture(true);
                 })
                 .exceptionally(failure -> fresh.completeExceptionally(Waits.causeOf(failure)));
@@ -118,6 +126,15 @@ final class SetEvents<E> implements EventFeed<E> {
         }
     }
 
+    /** Moves to the thread for callbacks first, because a closed subscription fails on the thread that asks. */
+    private void endWaitAfter(Duration time, PerShard<Shard> all, CompletableFuture<List<Event<E>>> waiting) {
+        TimerThread.unlessDone(waiting, time, () -> {
+            CompletableFuture<Void> over = new CompletableFuture<>();
+            client.connection().runtime().stageForProgram(over).thenRun(() -> endWait(all, waiting));
+            over.complete(null);
+        });
+    }
+
     /** An open request may not have reached its shard yet. So all shards must say that they have no event. */
     private void endWait(PerShard<Shard> all, CompletableFuture<List<Event<E>>> waiting) {
         client.connection()
@@ -129,7 +146,7 @@ final class SetEvents<E> implements EventFeed<E> {
                     } else if (!found.contains(true)) {
                         waiting.complete(List.of());
                     } else {
-                        TimerThread.unlessDone(waiting, client.connection().timeout(), () -> endWait(all, waiting));
+                        endWaitAfter(client.connection().timeout(), all, waiting);
                     }
                 });
     }
@@ -148,13 +165,19 @@ final class SetEvents<E> implements EventFeed<E> {
             if (shard.answer == null) {
                 CompletableFuture<List<Event<E>>> answer = new CompletableFuture<>();
                 shard.answer = answer;
-                steps.add(() -> ask(all, shard, answer));
+                steps.add(afterPause(number, () -> ask(all, shard, answer)));
             } else if (shard.answer.isDone() && delivery.isEmpty()) {
                 delivery = Optional.of(delivery(all, number));
             }
         }
         delivery.ifPresent(steps::add);
         return steps;
+    }
+
+    private Runnable afterPause(int number, Runnable ask) {
+        CompletionStage<?> pause = postponed.remove(number);
+        GroupEvents<E> events = opened.get(number).events;
+        return pause == null ? ask : () -> pause.thenRun(events::registerAgain).thenRun(ask);
     }
 
     private Runnable delivery(PerShard<Shard> all, int number) {
@@ -187,11 +210,11 @@ final class SetEvents<E> implements EventFeed<E> {
     }
 
     @Override
-    public CompletionStage<Void> confirm(Bookmarks handled) {
-        return shards.send(all -> confirm(all, handled));
+    public CompletionStage<Void> confirm(Bookmarks handled, Bookmarks stored) {
+        return shards.send(all -> confirm(all, handled, stored));
     }
 
-    private synchronized CompletionStage<Void> confirm(PerShard<Shard> all, Bookmarks handled) {
+    private synchronized CompletionStage<Void> confirm(PerShard<Shard> all, Bookmarks handled, Bookmarks stored) {
         if (handled.all().size() != all.count()) {
             throw new IllegalArgumentException("this event is not one of this set");
         }
@@ -201,7 +224,9 @@ final class SetEvents<E> implements EventFeed<E> {
             if (handled.in(number).position() > shard.confirmed || shard.confirmation.isCompletedExceptionally()) {
                 shard.confirmed = Math.max(shard.confirmed, handled.in(number).position());
                 shard.confirmation = shard.events
-                        .confirm(Bookmarks.of(new Bookmark(shard.confirmed, Bookmark.NO_SOURCE)))
+                        .confirm(
+                                Bookmarks.of(new Bookmark(shard.confirmed, Bookmark.NO_SOURCE)),
+                                Bookmarks.of(stored.in(number)))
                         .toCompletableFuture();
                 open.add(shard.confirmation);
             } else if (!shard.confirmation.isDone()) {

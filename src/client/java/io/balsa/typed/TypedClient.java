@@ -239,7 +239,8 @@ public final class TypedClient {
      *
      * @param reader 1 to 63 letters, digits, dots, hyphens and underscores, and the same at each start. A state machine
      *     has at most 100 readers
-     * @param type a record, or a sealed interface of all records that the state machine emits
+     * @param type the record that the state machine emits, or a sealed interface of all its records. For a part of that
+     *     interface, such as one record, the subscription passes over the other events, and confirms them itself
      * @throws IllegalArgumentException when the name or the type is invalid
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type) {
@@ -278,23 +279,23 @@ public final class TypedClient {
     @InternalApi
     public <E> Function<Bookmarks, EventSubscription<E>> subscriptions(String reader, Class<E> type) {
         String name = new EffectRequest.RemoveReader(reader).reader();
-        RecordFormats formats = RecordFormats.NONE.with(type, codecs, Codecs.Use.VALUE);
+        WantedEvents<E> wanted = new WantedEvents<>(type, codecs);
         Set<Group> known = ConcurrentHashMap.newKeySet();
-        BiFunction<Group, Bookmark, GroupEvents<E>> inGroup = (group, after) -> new GroupEvents<>(
-                group.client(),
-                name,
-                () -> register(group, name, after, known),
-                event -> type.cast(formats.decode(event)));
-        return after -> new EventSubscription<>(
-                set.isEmpty()
-                        ? inGroup.apply(onlyGroup(), after.only())
-                        : new SetEvents<>(
-                                client,
-                                after,
-                                () -> checked(name, after, known.isEmpty())
-                                        .thenApply(all ->
-                                                all.map((shard, group) -> inGroup.apply(group, after.in(shard)))),
-                                known.isEmpty()));
+        return after -> {
+            boolean hasBookmark = !after.equals(Bookmarks.CONFIRMED);
+            BiFunction<Group, Bookmark, GroupEvents<E>> inGroup = (group, own) -> new GroupEvents<>(
+                    group.client(), name, () -> register(group, name, own, known), wanted, hasBookmark);
+            return new EventSubscription<>(
+                    set.isEmpty()
+                            ? inGroup.apply(onlyGroup(), after.only())
+                            : new SetEvents<>(
+                                    client,
+                                    after,
+                                    () -> checked(name, after, known.isEmpty())
+                                            .thenApply(all ->
+                                                    all.map((shard, group) -> inGroup.apply(group, after.in(shard)))),
+                                    known.isEmpty()));
+        };
     }
 
     /** Refuses a foreign bookmark before any shard adds the reader, and keeps events for it. */

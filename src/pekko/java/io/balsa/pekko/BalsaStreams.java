@@ -72,6 +72,7 @@ public final class BalsaStreams {
      * Returns the events of {@link TypedClient#events(String, Class)}. Confirm each when it is handled, and in order,
      * because a confirmation includes all earlier events. Therefore, let a failure end the stream, and do not resume
      * it. Of several streams of one reader, only one is active, as with an {@link io.balsa.coordination.EventReader}.
+     * A stream that is cancelled stays the active one until its events are confirmed, for up to 30 seconds.
      *
      * <p>The source waits through outages, for a cluster that has not started, and for an upgrade that is in progress.
      * It completes when the node, the connection or the actor system shuts down gracefully. Otherwise it fails as
@@ -96,7 +97,8 @@ public final class BalsaStreams {
      * Like {@link #events(TypedClient, String, Class)}, but for a reader that stores each event's bookmark with its
      * results.
      *
-     * @param stored fetches that bookmark whenever this stream becomes active; "0" before the first. It must not block
+     * @param stored fetches that bookmark whenever this stream becomes active, and before events are confirmed; "0"
+     *     before the first. It must not block
      */
     public static <E> Source<EventDelivery<E>, NotUsed> events(
             TypedClient machine, String reader, Class<E> type, Supplier<? extends CompletionStage<String>> stored) {
@@ -109,11 +111,12 @@ public final class BalsaStreams {
         Connection connection = machine.connection();
         Supplier<ReaderInstance<E>> open =
                 () -> new ReaderInstance<>(machine, reader, type, start.get(), new Log(Balsa.class));
-        return Source.<EventDelivery<E>, NotUsed>fromMaterializer((materializer, attributes) -> elements(
-                        connection,
-                        () -> Shutdown.handsOver(open.get(), materializer.system(), connection),
-                        BalsaStreams::nextDelivery,
-                        ReaderInstance::closeWhenDrained))
+        return Source.<EventDelivery<E>, Object>fromMaterializer((materializer, attributes) -> {
+                    ReaderInstance<E> own = Shutdown.handsOver(open.get(), materializer.system(), connection);
+                    return elements(connection, () -> own, BalsaStreams::nextDelivery, ReaderInstance::closeWhenDrained)
+                            .watchTermination((none, ended) -> ended.handle(
+                                    (done, failure) -> failure == null ? own.closeWhenDrained() : own.closeAbruptly()));
+                })
                 .mapMaterializedValue(later -> NotUsed.getInstance());
     }
 

@@ -7,11 +7,14 @@ import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -38,6 +41,10 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
     private Optional<Event<E>> unconfirmed = Optional.empty();
 
     private CompletableFuture<Optional<Event<E>>> fetch;
+
+    /** Completes when the subscriber confirms its event, even if this actor has stopped. */
+    private CompletableFuture<Void> handled = new CompletableFuture<>();
+
     private boolean hasWarned;
 
     private enum Signal {
@@ -118,7 +125,10 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
     private Behavior<Object> deliver(Event<E> next) {
         ActorRef<Object> self = getContext().getSelf();
         timers.startTimerWithFixedDelay(Signal.OVERDUE, WARN_AFTER);
-        request.deliver(EventDelivery.of(next, () -> self.tell(new Confirmed(next))));
+        CompletableFuture<Void> own = new CompletableFuture<>();
+        handled = own;
+        Future<?> unused = own.thenRun(() -> self.tell(new Confirmed(next)));
+        request.deliver(EventDelivery.of(next, () -> own.complete(null)));
         return this;
     }
 
@@ -171,8 +181,29 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
                 (context, message) -> message instanceof Done ? Behaviors.stopped() : Behaviors.same());
     }
 
+    /** The subscriber may outlive this actor. The reader then stays elected until its last event is handled. */
     private Behavior<Object> onStop(PostStop signal) {
-        reader.close();
+        if (unconfirmed.isEmpty()) {
+            reader.close();
+            return this;
+        }
+        Event<E> last = unconfirmed.get();
+        reader.closeWhenDrained();
+        Future<?> unused = handled.thenRun(() -> reader.confirm(last));
+        try {
+            getContext().getSystem().systemActorOf(lastWatch(), "balsa-reader-" + UUID.randomUUID(), Props.empty());
+        } catch (IllegalStateException terminating) {
+            reader.close();
+        }
         return this;
+    }
+
+    /** Closes the reader as soon as the subscriber has stopped, because no confirmation will come then. */
+    private Behavior<Done> lastWatch() {
+        return Behaviors.setup(context -> {
+            context.watchWith(request.subscriber(), Done.done());
+            context.pipeToSelf(reader.whenClosed(), (done, failure) -> Done.done());
+            return Behaviors.receiveMessage(done -> Behaviors.stopped(reader::close));
+        });
     }
 }

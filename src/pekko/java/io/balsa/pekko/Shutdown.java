@@ -6,6 +6,7 @@ import io.balsa.coordination.ReaderInstance;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -21,7 +22,8 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Keeps an orderly shutdown, of the client or of the actor system, from being an error for subscribers and streams. */
 final class Shutdown {
-    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration WHEN_TERMINATED = Duration.ofSeconds(3);
+    private static final Duration BEFORE_END_OF_PHASE = Duration.ofSeconds(1);
 
     private Shutdown() {}
 
@@ -68,13 +70,21 @@ final class Shutdown {
                         "hand-over-balsa-reader",
                         () -> connection.isClosed()
                                 ? CompletableFuture.completedFuture(Done.done())
-                                : TimerThread.completeAfter(
-                                        reader.closeWhenDrained()
-                                                .thenApply(left -> Done.done())
-                                                .toCompletableFuture(),
-                                        Done.done(),
-                                        HAND_OVER_TIMEOUT));
+                                : handOver(reader, CoordinatedShutdown.get(system)));
         reader.whenClosed().thenRun(task::cancel);
         return reader;
+    }
+
+    /** A coordinated shutdown gives the handler the time of its phase. A call of {@code terminate} asks for no wait. */
+    private static CompletionStage<Done> handOver(ReaderInstance<?> reader, CoordinatedShutdown shutdown) {
+        boolean isAbrupt =
+                shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.actorSystemTerminateReason()));
+        Duration phase = Duration.ofNanos(
+                shutdown.timeout(CoordinatedShutdown.PhaseClusterShutdown()).toNanos());
+        CompletionStage<?> left = isAbrupt ? reader.closeAbruptly() : reader.closeWhenDrained();
+        return TimerThread.completeAfter(
+                left.thenApply(done -> Done.done()).toCompletableFuture(),
+                Done.done(),
+                isAbrupt ? WHEN_TERMINATED : phase.minus(BEFORE_END_OF_PHASE));
     }
 }

@@ -35,6 +35,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.KillSwitch;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +71,7 @@ final class EventSubscribersTest {
 
     @AfterEach
     void stop() {
+        subscriber.stop();
         kit.shutdownTestKit();
     }
 
@@ -133,6 +137,44 @@ final class EventSubscribersTest {
 
         assertThatThrownBy(subscriber.receiveMessage(LIMIT)::value).hasMessageContaining("has taken over");
         expect(second, "b");
+        second.stop();
+    }
+
+    @Test
+    void aSubscriberThatOutlivesItsSubscriptionStaysActiveUntilItConfirms() {
+        TestProbe<EventDelivery<Pinned>> first = kit.createTestProbe();
+        ActorRef<Request> stopping = kit.spawn(MachineActor.create(client));
+        stopping.tell(new SubscribeToEvents<>(READER, Pinned.class, first.getRef()));
+        EventDelivery<Pinned> slow = expect(first, "a");
+        subscribe(subscriber);
+
+        kit.stop(stopping);
+
+        subscriber.expectNoMessage(Duration.ofSeconds(1));
+        slow.confirm();
+        expect(subscriber, "b");
+    }
+
+    @Test
+    void aStreamThatIsShutDownStaysActiveUntilItConfirms() {
+        CompletableFuture<EventDelivery<Pinned>> begun = new CompletableFuture<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        KillSwitch stream = BalsaStreams.events(client, READER, Pinned.class)
+                .viaMat(KillSwitches.single(), Keep.right())
+                .mapAsync(1, event -> {
+                    begun.complete(event);
+                    return done.thenApply(handled -> event);
+                })
+                .to(Sink.foreach(EventDelivery::confirm))
+                .run(kit.system());
+        join(begun);
+        subscribe(subscriber);
+
+        stream.shutdown();
+
+        subscriber.expectNoMessage(Duration.ofSeconds(3));
+        done.complete(null);
+        expect(subscriber, "b");
     }
 
     @Test
@@ -195,9 +237,15 @@ final class EventSubscribersTest {
 
     @Test
     void aStreamConfirmsOnlyWhatItHasHandled() throws Exception {
-        List<EventDelivery<Pinned>> read =
-                join(BalsaStreams.events(client, READER, Pinned.class).take(3).runWith(Sink.seq(), kit.system()));
-        read.get(0).confirm();
+        CompletionStage<?> failed = BalsaStreams.events(client, READER, Pinned.class)
+                .grouped(3)
+                .runForeach(
+                        read -> {
+                            read.get(0).confirm();
+                            throw new IllegalStateException("a mistake of the test's stream");
+                        },
+                        kit.system());
+        assertThatThrownBy(() -> join(failed)).hasMessageContaining("a mistake");
         Waiting.await("the confirmation", () -> confirmed() == before + 1);
         List<Pinned> handled = new CopyOnWriteArrayList<>();
 

@@ -48,6 +48,24 @@ public sealed interface EffectRequest {
         }
     }
 
+    /**
+     * Does {@link Confirm} for a reader whose program has stored an earlier position, because the events in between
+     * had no result. A {@link Register} with that position then goes on after these events. A state machine refuses it
+     * below format level 7.
+     */
+    record Pass(String reader, long position, long stored) implements EffectRequest {
+        public Pass {
+            Words.requireName(reader);
+            Words.requireAtLeast(0, stored);
+            Words.requireAtLeast(stored, position);
+        }
+
+        @Override
+        public byte[] encode() {
+            return Words.join("Pass", reader, position, stored);
+        }
+    }
+
     /** The command that removes a reader. */
     record RemoveReader(String reader) implements EffectRequest {
         public RemoveReader {
@@ -214,6 +232,7 @@ public sealed interface EffectRequest {
             return switch (words[0]) {
                 case "Register" -> new Register(words[1], Long.parseLong(words[2]));
                 case "Confirm" -> new Confirm(words[1], Long.parseLong(words[2]));
+                case "Pass" -> new Pass(words[1], Long.parseLong(words[2]), Long.parseLong(words[3]));
                 case "RemoveReader" -> new RemoveReader(words[1]);
                 case "Release" -> new Release(tickets(words));
                 case "EndWait" -> new EndWait(tickets(words).get(0));

@@ -89,9 +89,7 @@ public final class EffectState implements KeptEffects {
     /** Applies a command, of the machine or of Balsa's own, and returns its reply. */
     public byte[] apply(BoundHandlers handlers, Origin origin, byte[] command) {
         Optional<EffectRequest> own = EffectRequest.decode(command);
-        boolean isTooNew = !host.hasSixthLevel
-                && own.filter(EffectRequest.OfSixthLevel.class::isInstance).isPresent();
-        if (own.isPresent() && !isTooNew && knows(own.get(), summary, handlers.emits())) {
+        if (own.isPresent() && !isTooNew(own.get()) && knows(own.get(), summary, handlers.emits())) {
             EffectStep step = begin(handlers, origin);
             Optional<byte[]> reply = step.own(own.get());
             if (reply.isPresent()) {
@@ -111,6 +109,11 @@ public final class EffectState implements KeptEffects {
         byte[] reply = step.afterCommand(command, handled);
         commit(step, handlers);
         return reply;
+    }
+
+    private boolean isTooNew(EffectRequest request) {
+        return (!host.hasSixthLevel && request instanceof EffectRequest.OfSixthLevel)
+                || (!host.hasSeventhLevel && request instanceof EffectRequest.Pass);
     }
 
     /** A version that has never used an effect refuses these requests, as it does with an older release of Balsa. */
@@ -314,6 +317,7 @@ public final class EffectState implements KeptEffects {
     @Override
     public void atFormatLevel(int level) {
         host.hasSixthLevel = level >= FormatLevel.SIXTH;
+        host.hasSeventhLevel = level >= FormatLevel.SEVENTH;
     }
 
     @Override

@@ -125,6 +125,8 @@ final class EffectStep {
             return Optional.of(events.register(register.reader(), register.after(), host.hasSixthLevel));
         } else if (request instanceof EffectRequest.Confirm confirm) {
             return Optional.of(events.confirm(confirm.reader(), confirm.position()));
+        } else if (request instanceof EffectRequest.Pass pass) {
+            return Optional.of(events.pass(pass.reader(), pass.position(), pass.stored()));
         } else if (request instanceof EffectRequest.RemoveReader remove) {
             return Optional.of(events.remove(remove.reader()));
         }

@@ -67,7 +67,10 @@ final class Events {
         if (known.isEmpty() && summary.readers >= ReaderReply.MOST_READERS) {
             return ReaderReply.of(Status.TOO_MANY_READERS, 0);
         }
-        Cursor cursor = known.orElse(new Cursor(new Place(summary.releasedUpTo, summary.released), marksNew, 0, ""));
+        Cursor cursor = known.orElse(new Cursor(new Place(summary.releasedUpTo, summary.released), marksNew));
+        if (cursor.hasPassed(after)) {
+            return move(reader, cursor.withStored(after), cursor.confirmed().position());
+        }
         ReaderReply reply = move(reader, cursor, KeptEvents.after(after, cursor));
         if (known.isEmpty() && reply.status() == Status.DONE) {
             summary.readers = Math.max(0, summary.readers) + 1;
@@ -84,6 +87,18 @@ final class Events {
         return position <= confirmed ? ReaderReply.of(Status.DONE, confirmed) : move(reader, cursor.get(), position);
     }
 
+    /** The stored position never goes back, so a program that has lost a result is still refused. */
+    ReaderReply pass(String reader, long position, long stored) {
+        Optional<Cursor> before = kept.cursorOf(reader);
+        ReaderReply reply = confirm(reader, position);
+        if (reply.status() == Status.DONE) {
+            long least = before.orElseThrow().isNew() ? 0 : before.get().stored();
+            Cursor passed = kept.cursorOf(reader).orElseThrow().withStored(Math.max(least, stored));
+            pairs.exchange(KeptEvents.keyOf(reader), passed.encode());
+        }
+        return reply;
+    }
+
     /** Keeps the problem until the reader confirms that event. A report that comes after that does not count. */
     void stuck(EffectRequest.Stuck report) {
         kept.cursorOf(report.reader()).ifPresent(cursor -> {
@@ -94,7 +109,8 @@ final class Events {
                             .map(next -> Keys.firstNumber(next.key()))
                             .orElse(0L);
             if (confirmed < position && position <= summary.newest) {
-                Cursor stuck = new Cursor(cursor.confirmed(), cursor.isNew(), position, report.problem());
+                Cursor stuck =
+                        new Cursor(cursor.confirmed(), cursor.isNew(), position, report.problem(), cursor.stored());
                 pairs.exchange(KeptEvents.keyOf(report.reader()), stuck.encode());
             }
         });

@@ -16,6 +16,8 @@ final class HostFacts {
     /** A state machine without a host has the newest format level. */
     boolean hasSixthLevel = true;
 
+    boolean hasSeventhLevel = true;
+
     /** The index of the entry that an operator has skipped last, and what has failed there if the log says so. */
     long skipped;
 

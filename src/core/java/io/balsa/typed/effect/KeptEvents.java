@@ -51,24 +51,53 @@ final class KeptEvents {
      *
      * @param isNew whether it has begun with the oldest event that was kept, and has confirmed none since
      * @param stuckAt the position of the event that it does not get past; 0 for none
+     * @param stored the position that its program has stored. The confirmed events after it had no result. From format
+     *     level 7 on it may be before the confirmed one
      */
-    record Cursor(Place confirmed, boolean isNew, long stuckAt, String problem) {
+    record Cursor(Place confirmed, boolean isNew, long stuckAt, String problem, long stored) {
+        Cursor(Place confirmed, boolean isNew) {
+            this(confirmed, isNew, 0, "", confirmed.position());
+        }
+
         Cursor movedTo(Place next) {
             boolean isPast = next.position() >= stuckAt;
-            return new Cursor(next, isNew && next.equals(confirmed), isPast ? 0 : stuckAt, isPast ? "" : problem);
+            boolean stays = next.equals(confirmed);
+            return new Cursor(
+                    next,
+                    isNew && stays,
+                    isPast ? 0 : stuckAt,
+                    isPast ? "" : problem,
+                    stays ? stored : next.position());
+        }
+
+        Cursor withStored(long position) {
+            return new Cursor(confirmed, isNew, stuckAt, problem, position);
+        }
+
+        /** Returns whether the confirmed events after this position had no result, and there are some. */
+        boolean hasPassed(long position) {
+            return stored <= position && position < confirmed.position();
         }
 
         byte[] encode() {
             ByteWriter out = new ByteWriter().number(confirmed.position()).number(confirmed.count());
-            return (isNew || stuckAt > 0 ? out.flag(isNew).number(stuckAt).text(problem) : out).end();
+            if (isNew || stuckAt > 0 || hasPassed(stored)) {
+                out.flag(isNew).number(stuckAt).text(problem);
+            }
+            return (hasPassed(stored) ? out.number(stored) : out).end();
         }
 
         static Cursor decode(byte[] bytes) {
             ByteReader<IllegalStateException> in = new ByteReader<>(bytes, IllegalStateException::new);
             Place confirmed = new Place(in.number(), in.number());
-            return bytes.length == 2 * Long.BYTES
-                    ? new Cursor(confirmed, false, 0, "")
-                    : new Cursor(confirmed, in.flag(), in.number(), in.text());
+            return in.hasMore()
+                    ? new Cursor(
+                            confirmed,
+                            in.flag(),
+                            in.number(),
+                            in.text(),
+                            in.hasMore() ? in.number() : confirmed.position())
+                    : new Cursor(confirmed, false);
         }
     }
 

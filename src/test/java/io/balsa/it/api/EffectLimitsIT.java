@@ -9,6 +9,7 @@ import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.model.FormatLevel;
 import io.balsa.testkit.TestCluster;
+import io.balsa.threads.Waits;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.effect.Scripted;
 import io.balsa.typed.effect.Scripted.Do;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -91,19 +93,26 @@ final class EffectLimitsIT {
                 TestCluster.of(Scripted.HEAP::create).nodes(1).start()) {
             TypedClient notes = TypedClient.of(cluster.client());
             CompletableFuture<Void> begun = new CompletableFuture<>();
+            CompletableFuture<Void> repeated = new CompletableFuture<>();
+            AtomicBoolean wasAlone = new AtomicBoolean();
             join(notes.submit(new Do("emit a")));
             EventReader reader = EventReader.start(notes, "mail", Note.class, event -> {
                 begun.complete(null);
                 while (!Thread.interrupted()) {
                     LockSupport.park();
                 }
+                wasAlone.set(!Waits.uninterruptibly(repeated, Duration.ofSeconds(1)));
             });
             join(begun);
-            reader.close();
-            join(reader.whenStopped());
-            join(notes.submit(new Do("nothing")));
+            try (EventReader next = EventReader.start(notes, "mail", Note.class, event -> repeated.complete(null))) {
+                reader.close();
 
-            assertThat(join(notes.readers()).kept()).isEqualTo(1);
+                assertThat(wasAlone)
+                        .as("it has returned, and no successor ran beside it")
+                        .isTrue();
+                join(repeated);
+                assertThat(next.isActive()).isTrue();
+            }
         }
     }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.KeptEffects;
 import io.balsa.model.EffectReport;
+import io.balsa.model.FormatLevel;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.EffectRequest.Confirm;
+import io.balsa.typed.protocol.EffectRequest.Pass;
 import io.balsa.typed.protocol.EffectRequest.ReadEvents;
 import io.balsa.typed.protocol.EffectRequest.Register;
 import io.balsa.typed.protocol.EffectRequest.RemoveReader;
@@ -80,6 +82,37 @@ final class EventsTest {
         }
         replica.send(new Confirm("database", 3));
         assertThat(replica.send(new Register("database", 0)).status()).isEqualTo(Status.REMOVED);
+    }
+
+    @Test
+    void aReaderGoesOnAfterEventsWithoutAResultAndOneThatHasLostAResultIsRefused() {
+        replica.run("emit none; emit result; emit none; emit none; emit new");
+        replica.send(new Register("database", 0));
+        replica.send(new Pass("database", 1, 0));
+        assertThat(replica.send(new Register("database", 0))).isEqualTo(ReaderReply.of(Status.DONE, 1));
+
+        replica.send(new Pass("database", 3, 2));
+        replica.send(new Pass("database", 4, 0));
+        replica.tell(new EffectRequest.Stuck("database", 5, "no database"));
+        replica.restart(1);
+
+        assertThat(replica.readers().kept()).isEqualTo(1);
+        assertThat(replica.send(new Register("database", 1)).status()).isEqualTo(Status.REMOVED);
+        assertThat(replica.send(new Register("database", 2))).isEqualTo(ReaderReply.of(Status.DONE, 4));
+        replica.send(new Confirm("database", 5));
+        assertThat(replica.send(new Register("database", 4)).status()).isEqualTo(Status.REMOVED);
+    }
+
+    @Test
+    void belowTheSeventhLevelNoEventIsPassed() {
+        replica.atLevel(FormatLevel.SIXTH);
+        replica.run("emit a");
+        replica.send(new Register("database", 0));
+        byte[] before = replica.snapshot();
+
+        replica.tell(new Pass("database", 1, 0));
+
+        assertThat(replica.snapshot()).isEqualTo(before);
     }
 
     @Test

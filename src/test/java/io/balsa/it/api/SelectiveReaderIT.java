@@ -1,0 +1,162 @@
+package io.balsa.it.api;
+
+import static io.balsa.it.fixture.Waiting.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.coordination.EventReader;
+import io.balsa.it.fixture.Auction;
+import io.balsa.it.fixture.Auction.Bid;
+import io.balsa.it.fixture.Auction.News;
+import io.balsa.it.fixture.Auction.Sell;
+import io.balsa.it.fixture.Auction.Sold;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.model.FormatLevel;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestClusterExtension;
+import io.balsa.typed.Event;
+import io.balsa.typed.EventSubscription;
+import io.balsa.typed.TypedClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Readers that have a result for only some events, or fail on one. */
+@Tag("light")
+final class SelectiveReaderIT {
+    private static final String READER = "invoices";
+
+    @RegisterExtension
+    static final TestClusterExtension NODE =
+            TestClusterExtension.of(TestCluster.of(Auction::new).nodes(1).shards("lots", 2, Auction::new));
+
+    private final TypedClient group = TypedClient.of(NODE.cluster().client());
+    private final TypedClient set = TypedClient.ofSet(NODE.cluster().client(), "lots");
+    private final List<String> invoices = new CopyOnWriteArrayList<>();
+    private final AtomicReference<String> stored = new AtomicReference<>("0");
+
+    @AfterEach
+    void removeReader() {
+        join(group.removeReader(READER));
+        join(set.removeReader(READER));
+    }
+
+    @Test
+    void aHandlerStoresItsBookmarkOnlyWithItsResults() throws Exception {
+        survivesRestartsButNoLoss(set, News.class);
+    }
+
+    @Test
+    void aReaderAsksForOneKindOfEvent() throws Exception {
+        survivesRestartsButNoLoss(group, Sold.class);
+    }
+
+    private void survivesRestartsButNoLoss(TypedClient lots, Class<? extends News> type) throws Exception {
+        run(lots, type, List.of());
+        run(lots, type, List.of("a"));
+        String backup = stored.get();
+        run(lots, type, List.of("b", "c"));
+        assertThat(invoices).containsExactlyInAnyOrder("a", "b", "c");
+
+        stored.set(backup);
+        EventReader restored = EventReader.start(lots, READER, type, stored::get, this::invoice);
+        assertThatThrownBy(() -> join(restored.whenStopped())).hasMessageContaining("its stored position is too old");
+    }
+
+    private void run(TypedClient lots, Class<? extends News> type, List<String> sold) throws Exception {
+        try (EventReader reader = EventReader.start(lots, READER, type, stored::get, this::invoice)) {
+            Waiting.await("the reader", () -> !join(lots.readers()).readers().isEmpty());
+            sold.forEach(lot -> join(lots.submit(new Sell(lot))));
+            List.of("a", "b", "c", "d").forEach(lot -> join(lots.submit(new Bid(lot))));
+            Waiting.await(
+                    "all confirmations",
+                    () -> join(lots.readers()).kept() == 0
+                            || reader.whenStopped().toCompletableFuture().isDone());
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
+    private void invoice(Event<? extends News> event) {
+        if (event.value() instanceof Sold sold) {
+            invoices.add(sold.lot());
+            stored.set(event.bookmark());
+        }
+    }
+
+    @Test
+    void otherKindsAreConfirmedOnlyAfterTheWantedEventBeforeThem() {
+        try (EventSubscription<Sold> events = group.events(READER, Sold.class)) {
+            join(events.next(Duration.ZERO));
+            join(group.submit(new Sell("a")));
+            join(group.submit(new Bid("b")));
+            List<Event<Sold>> sold = join(events.next(Waiting.LIMIT));
+            assertThat(join(events.next(Duration.ZERO))).isEmpty();
+            join(events.confirm(0));
+            assertThat(join(group.readers()).kept()).isEqualTo(2);
+
+            join(events.confirm(sold.get(0)));
+
+            assertThat(join(group.readers()).kept()).isZero();
+        }
+    }
+
+    @Test
+    void belowTheSeventhLevelTheEventsAfterTheBookmarkAreKept() throws Exception {
+        try (TestCluster old = TestCluster.of(Auction::new)
+                .nodes(1)
+                .setting("raft.format-level", FormatLevel.SIXTH)
+                .start()) {
+            TypedClient lots = TypedClient.of(old.client());
+            for (String lot : List.of("a", "b")) {
+                join(lots.submit(new Sell(lot)));
+                join(lots.submit(new Bid(lot)));
+                try (EventReader reader = EventReader.start(lots, READER, News.class, stored::get, this::invoice)) {
+                    Waiting.await(lot, () -> join(lots.readers()).kept() <= 1);
+                    assertThat(reader.whenStopped()).isNotDone();
+                }
+            }
+            assertThat(invoices).containsExactly("a", "b");
+            assertThat(join(lots.readers()).kept()).isEqualTo(1);
+        }
+    }
+
+    /** A reader that paused as a whole would try the failing event again before the other shard has had three turns. */
+    @Test
+    void aFailingEventPausesOnlyItsShard() throws Exception {
+        AtomicInteger failures = new AtomicInteger();
+        String elsewhere = IntStream.range(0, 100)
+                .mapToObj(number -> "lot" + number)
+                .filter(lot -> !NODE.cluster()
+                        .shardOf("lots", lot)
+                        .equals(NODE.cluster().shardOf("lots", "bad")))
+                .findFirst()
+                .orElseThrow();
+        try (EventReader reader = EventReader.start(set, READER, Sold.class, event -> {
+            if (event.value().lot().equals("bad")) {
+                failures.incrementAndGet();
+                throw new IOException("a failure on purpose");
+            }
+            invoices.add(event.value().lot() + " after " + failures.get());
+        })) {
+            Waiting.await("the reader", () -> !join(set.readers()).readers().isEmpty());
+            join(set.submit(new Sell("bad")));
+            Waiting.await("six failures", () -> failures.get() >= 6);
+            for (int sale = 1; sale <= 3; sale++) {
+                int count = sale;
+                join(set.submit(new Sell(elsewhere)));
+                Waiting.await("the sale", () -> invoices.size() == count);
+            }
+
+            assertThat(invoices).containsOnly(elsewhere + " after 6");
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+}
