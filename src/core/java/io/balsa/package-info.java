@@ -126,6 +126,7 @@
  *                                               transport.InboundQueue (limits), machine.apply.PendingReplies
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
  *                                               servers and retries requests
+ *   a long outage is logged, or a set is gone   client.Outages; client.ShardConnections#endIfRemoved asks
  *   an HTTP client switches to another node     client.tunnel.Failover, for client.HttpTransport; http.tunnel is the
  *                                               node's end
  *   a repeated command is applied once          machine.session.Sessions#apply
@@ -140,6 +141,7 @@
  *   a record becomes a command or a snapshot    typed.RequestFormat, typed.json.Mappers
  *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
  *   a reader gets events                        typed.EventSubscription asks, typed.effect.KeptEvents answers
+ *   an event is unwanted, or has no result      typed.WantedEvents, typed.GroupEvents; typed.effect.Events#pass
  *   a type is checked by a round trip           typed.json.TypeTrial, typed.StateReadBack, machine.version.ReplayCheck
  *   a command finds its named state machine     machine.HostedMachines, model.MachineAddress
  *   what a state machine can do                 machine.HostedMachine

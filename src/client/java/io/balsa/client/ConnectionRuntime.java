@@ -92,6 +92,7 @@ public final class ConnectionRuntime {
 
     /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
     public Connection forProgram() {
+        requestQueue.outages().logAs(shard().map(group -> "the shard " + group).orElse("the cluster"));
         CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering());
         return newConnection(shared, Optional.of(thread));
     }
@@ -200,6 +201,7 @@ public final class ConnectionRuntime {
                 requestQueue.forShard(shard, ShardConnections.dividedBy(requestQueue.settings(), set.count()));
         ConnectionRuntime child =
                 borrowing(transport.forShard(shard, queue), queue).runtime();
+        shards.endIfRemoved(this, set, queue.outages());
         child.transport.ended().thenRun(child::endRequests);
         futures.addListener(child::abort);
         return child.connection;

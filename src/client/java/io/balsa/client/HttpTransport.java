@@ -231,7 +231,7 @@ final class HttpTransport implements Transport {
             requestQueue.drainTo(dispatcher.sendQueue());
         }
         pendingClose.filter(answer -> dispatcher.mayCloseSession()).ifPresent(this::closeOwnSession);
-        tunnel.refusal().ifPresent(this::refuseAll);
+        endOrReportUnserved(now);
         boolean needed = !dispatcher.isIdle() || !adminRequests.isIdle() || !subscriptions.isIdle();
         tunnel.check(needed, now);
         if (tunnel.reachesLeader(now)) {
@@ -279,8 +279,19 @@ final class HttpTransport implements Transport {
         }
     }
 
-    private void refuseAll(Outcome.Refusal refusal) {
-        String reason = "no node serves this client: " + tunnel;
+    /** Reports before it refuses, because nodes that no longer declare a removed set refuse its shards as foreign. */
+    private void endOrReportUnserved(long now) {
+        if (!tunnel.reachesLeader(now) && !(dispatcher.isIdle() && subscriptions.isIdle())) {
+            requestQueue.outages().report(now, () -> dispatcher.reason(now));
+        }
+        requestQueue.outages().removal().ifPresent(reason -> {
+            dispatcher.endForRemoval(reason);
+            refuseAll(Outcome.Refusal.SET_REMOVED, reason);
+        });
+        tunnel.refusal().ifPresent(refusal -> refuseAll(refusal, "no node serves this client: " + tunnel));
+    }
+
+    private void refuseAll(Outcome.Refusal refusal, String reason) {
         dispatcher.refuseAll(refusal, reason);
         adminRequests.refuseAll(refusal, reason);
         subscriptions.endAll(new Outcome.Refused<>(refusal, reason));

@@ -40,6 +40,7 @@ public final class RequestQueue {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicReference<Call> newest = new AtomicReference<>();
     private final CallGathering gathering = new CallGathering(CallGathering.LONGEST, this::wakeIfNeeded);
+    private final Outages outages = new Outages();
     private volatile Target target = new Target("", "");
     private volatile Runnable waker = () -> {};
     private volatile Supplier<String> closedReason = () -> IN_ORDER;
@@ -183,6 +184,10 @@ public final class RequestQueue {
         if (last != null && last != CLOSED) {
             waker.run();
         }
+    }
+
+    Outages outages() {
+        return outages;
     }
 
     CallGathering gathering() {

@@ -177,6 +177,7 @@ final class SessionCommands {
         }
         switch (refused.refusal()) {
             case SESSION_EXPIRED -> session.abandon("the cluster has ended it");
+            case SET_REMOVED -> session.abandon(refused.reason());
             case BEYOND_WINDOW -> sendAfterPause(sequence);
             case SETTLED -> settle(sequence).completeExceptionally(new OutcomeUnknownException(refused.reason()));
             default ->

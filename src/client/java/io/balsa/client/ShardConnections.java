@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
@@ -7,19 +8,28 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The connections to shards that a client has opened. Each has a session of its own. Thread-safe. */
 final class ShardConnections {
     private static final Survey.Timeouts BRIEFLY = new Survey.Timeouts(Duration.ofMillis(200), Duration.ZERO);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
+    private static final long BETWEEN_CHECKS = Duration.ofSeconds(1).toNanos();
 
     private final Map<String, Shards> sets = new ConcurrentHashMap<>();
+
+    /** The set of each client of a shard. */
+    private final Map<Outages, String> clients = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean isChecking = new AtomicBoolean();
+    private volatile long checkedAt = System.nanoTime();
 
     /**
      * Takes the count from the log of a node and never from settings, so that all clients agree on a key's shard.
@@ -32,6 +42,9 @@ final class ShardConnections {
             return CompletableFuture.completedFuture(sets.get(name));
         }
         return parent.survey(BRIEFLY).thenCompose(answers -> {
+            if (isRemoved(name, answers.values())) {
+                throw new RefusedException(Refusal.SET_REMOVED, removal(name));
+            }
             AdminReply.Status newest = Survey.newest(answers.values());
             for (ShardSet set : newest.shards()) {
                 if (set.name().equals(name)) {
@@ -45,6 +58,40 @@ final class ShardConnections {
             }
             return TimerThread.pause(PAUSE).thenCompose(later -> open(parent, name, deadline));
         });
+    }
+
+    /**
+     * Lets the client of a shard end its requests if its set was removed. The nodes answer for such a shard as for one
+     * that is down, so the main group is asked while a shard does not answer: once a second for all shards together.
+     */
+    void endIfRemoved(ConnectionRuntime parent, ShardSet set, Outages ofShard) {
+        clients.put(ofShard, set.name());
+        ofShard.checkRemovalWith(() -> {
+            if (System.nanoTime() - checkedAt >= BETWEEN_CHECKS && !isChecking.getAndSet(true)) {
+                parent.survey(BRIEFLY)
+                        .thenAccept(answers -> endRemoved(answers.values()))
+                        .whenComplete((done, silence) -> {
+                            checkedAt = System.nanoTime();
+                            isChecking.set(false);
+                        });
+            }
+        });
+    }
+
+    private void endRemoved(Collection<AdminReply.Status> answers) {
+        clients.forEach((client, set) -> {
+            if (isRemoved(set, answers)) {
+                client.endWithRemoval(removal(set));
+            }
+        });
+    }
+
+    private static boolean isRemoved(String set, Collection<AdminReply.Status> answers) {
+        return answers.stream().anyMatch(status -> status.removedSets().contains(set));
+    }
+
+    private static String removal(String set) {
+        return "the set of shards \"" + set + "\" was removed, and cannot come back: use another set";
     }
 
     private static Shards connect(ConnectionRuntime parent, String cluster, ShardSet set) {

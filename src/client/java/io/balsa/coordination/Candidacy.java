@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * A program's participation in an {@link Election}, which lasts until it closes this object or its
- * {@link Coordination}.
+ * {@link Coordination}. It ends with an error in the log if its set is removed.
  */
 public final class Candidacy implements AutoCloseable {
     private static final Log LOG = new Log(Candidacy.class);
@@ -148,10 +148,19 @@ public final class Candidacy implements AutoCloseable {
             outages = Math.min(outages + 1, MOST_DOUBLINGS);
             pause = WHILE_UNAVAILABLE.after(outages);
         } catch (RuntimeException failure) {
-            LOG.error("the election {} has failed, and is tried again", wanted.name(), failure);
+            onFailure(failure);
             pause = FAILURE_PAUSE;
         }
         return isCandidate() ? pause : Duration.ZERO;
+    }
+
+    private void onFailure(RuntimeException failure) {
+        if (Operation.isFinal(failure)) {
+            LOG.error("the candidacy in the election {} has ended", wanted.name(), failure);
+            CompletionStage<?> unused = leave();
+        } else {
+            LOG.error("the election {} has failed, and is tried again", wanted.name(), failure);
+        }
     }
 
     /** Returns false when the program has failed to begin its work. */

@@ -92,7 +92,7 @@ public final class Coordination implements AutoCloseable {
      *
      * <ul>
      *   <li>All keys of a {@link Transaction} must have the same tag.
-     *   <li>{@link SharedMap#entries} and the start of a watch fail while one of their shards is down.
+     *   <li>{@link SharedMap#entries} fails while one of its shards is down.
      *   <li>A watch keeps the order of the changes within each shard, and each shard has its own indexes.
      *   <li>There is a session in each shard that is used. Its loss releases only what that session held.
      * </ul>

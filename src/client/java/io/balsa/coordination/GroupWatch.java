@@ -1,8 +1,6 @@
 package io.balsa.coordination;
 
 import io.balsa.Applied;
-import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.UnavailableException;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.threads.Backoff;
@@ -107,8 +105,9 @@ final class GroupWatch {
     }
 
     private void onFailure(RuntimeException problem) {
-        boolean isOutage = problem instanceof UnavailableException || problem instanceof OutcomeUnknownException;
-        if (!isOutage && !logged) {
+        if (Operation.isFinal(problem)) {
+            watch.fail(problem);
+        } else if (!Operation.isOutage(problem) && !logged) { // the client logs a long outage
             logged = true;
             LOG.error("the watch of {} gets no changes, and keeps asking", range.key(), problem);
         }

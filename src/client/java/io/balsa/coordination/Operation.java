@@ -5,6 +5,7 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.threads.Log;
 import io.balsa.threads.Waits;
 import java.util.concurrent.CompletableFuture;
@@ -167,6 +168,17 @@ final class Operation<T> {
         return failure != null
                 && unchecked(failure) instanceof RefusedException refused
                 && refused.refusal().isOfClient();
+    }
+
+    /** Returns whether a stage has failed because its set was removed, so that no attempt can succeed any more. */
+    static boolean isFinal(Throwable failure) {
+        return unchecked(failure) instanceof RefusedException refused && refused.refusal() == Refusal.SET_REMOVED;
+    }
+
+    /** Returns whether a stage has failed because the cluster does not answer. */
+    static boolean isOutage(Throwable failure) {
+        RuntimeException cause = unchecked(failure);
+        return cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
     }
 
     /** Returns the failure of a stage without its wrapper. */

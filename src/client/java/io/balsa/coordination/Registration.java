@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /**
  * A value that is stored as long as this program is running and can reach the cluster. It is stored again when an
  * outage or a pause has ended the session, and when anything else has removed it, until the program closes this object
- * or its {@link Coordination}. If another program overwrites it, the new value stays until the session is next lost, so
+ * or its {@link Coordination}, or its set is removed. If another program overwrites it, the new value stays until the session is next lost, so
  * give each process its own key. {@link #update} changes the value.
  */
 public final class Registration implements AutoCloseable {
@@ -284,7 +284,10 @@ public final class Registration implements AutoCloseable {
 
     private void retry(Round failed, RuntimeException failure) {
         boolean refused = failure instanceof RefusedException;
-        if (refused) {
+        if (Operation.isFinal(failure)) {
+            LOG.error("the registration of {} has ended", KeyClient.text(key), failure);
+            CompletionStage<?> unused = stop();
+        } else if (refused) {
             OwnThreads.CALLBACKS.execute(
                     () -> LOG.warn("{} cannot be registered again: {}", KeyClient.text(key), failure.getMessage()));
         }

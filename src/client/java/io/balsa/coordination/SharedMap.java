@@ -192,7 +192,8 @@ public final class SharedMap {
 
     /**
      * Calls a listener with the current value of a key, if it has one, and then with each change, once and in order.
-     * The current value is delivered on the calling thread.
+     * The current value is delivered on the calling thread. If the cluster or a shard does not answer within {@code
+     * raft.client.timeout}, this method logs a warning and returns, and the listener gets the value after the outage.
      *
      * <p>The nodes keep only recent changes. After a long interruption the listener gets the current value instead of
      * the changes that led to it.
@@ -204,7 +205,7 @@ public final class SharedMap {
         return Watch.start(keys, range(key), listener);
     }
 
-    /** Asynchronous version of {@link #watch}. The stage completes when the listener has received the current value. */
+    /** Asynchronous version of {@link #watch}. The stage completes when that method would return. */
     public CompletionStage<Watch> watchAsync(String key, Consumer<Change> listener) {
         return Watch.startAsync(keys, range(key), listener);
     }

@@ -1,9 +1,11 @@
 package io.balsa.coordination;
 
 import io.balsa.Applied;
+import io.balsa.client.ConnectionRuntime;
 import io.balsa.client.PerShard;
 import io.balsa.client.UnavailableException;
 import io.balsa.kv.KvReply;
+import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
@@ -17,14 +19,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
  * A subscription to changes, which lasts until the program closes this object or its {@link Coordination}. It resumes
- * after an outage or a refusal, however long that lasts.
+ * after an outage or a refusal, however long that lasts. {@link #whenStopped} tells when it has ended for good.
  */
 public final class Watch implements AutoCloseable {
-
+    private static final Log LOG = new Log(Watch.class);
+    private static final Duration BETWEEN_SEARCHES = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** The threads that call listeners. Their number is limited, because one change can wake thousands of watches. */
@@ -35,6 +39,9 @@ public final class Watch implements AutoCloseable {
     private final Consumer<SharedMap.Change> listener;
 
     private final Context.Activity activity = this::end;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    private final AtomicBoolean beganInOutage = new AtomicBoolean();
 
     /** Guards the fields below. The monitor of this object is not used, because the program could hold it. */
     private final Object lock = new Object();
@@ -51,8 +58,8 @@ public final class Watch implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** The first answer of a group. */
-    private record Present(GroupWatch group, Applied answer) {}
+    /** The first answer of a group; empty if the group is down. */
+    private record Present(GroupWatch group, Optional<Applied> answer) {}
 
     /**
      * The watched keys.
@@ -68,7 +75,7 @@ public final class Watch implements AutoCloseable {
         this.listener = Objects.requireNonNull(listener, "listener");
     }
 
-    /** Reads the present state before it returns, so that it fails when the cluster does not answer. */
+    /** Delivers the present state before it returns, except that of groups that are down. */
     static Watch start(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
         Watch watch = new Watch(keys, range, listener);
         return watch.begin(keys.context().reading(watch::readPresent).await());
@@ -81,6 +88,18 @@ public final class Watch implements AutoCloseable {
                         () -> new Operation.Begun<>(
                                 watch.readPresent().thenApplyAsync(watch::begin, THREADS), watch::end))
                 .start();
+    }
+
+    /**
+     * Completes when this watch, its {@link Coordination} or its connection was closed. Its callbacks run on a dedicated
+     * thread, and may block.
+     *
+     * @return fails with a {@link io.balsa.client.RefusedException} when its set was removed, which is also logged, and
+     *     with an {@link UnavailableException} when its client has failed
+     */
+    public CompletionStage<Void> whenStopped() {
+        return stopped.whenCompleteAsync((done, failure) -> {}, OwnThreads.CALLBACKS)
+                .minimalCompletionStage();
     }
 
     /**
@@ -106,42 +125,103 @@ public final class Watch implements AutoCloseable {
         keys.context().remove(activity);
         synchronized (lock) {
             closed = true;
+            stopped.complete(null);
             pauses.values().forEach(pause -> pause.cancel(false));
             return call == null || call.isOnThisThread() ? CompletableFuture.completedFuture(null) : call.returned();
         }
     }
 
+    /** Ends the watch because it can never get changes again. */
+    void fail(RuntimeException cause) {
+        if (stopped.completeExceptionally(cause)) {
+            LOG.error("the watch of {} has ended", range.key(), cause);
+        }
+        CompletionStage<?> unused = end();
+    }
+
+    /** Returns no group if the shards cannot be found yet. */
     private CompletionStage<List<Present>> readPresent() {
         if (keys.context().session().isClosed()) {
             return CompletableFuture.failedFuture(new UnavailableException("the coordination client is closed"));
         }
+        return groups().thenCompose(all -> all.askAll(group -> group.readPresent()
+                        .thenApply(Optional::of)
+                        .exceptionally(failure -> ifOutage(failure, Optional.empty()))
+                        .thenApply(answer -> new Present(group, answer))))
+                .exceptionally(failure -> ifOutage(failure, List.of()));
+    }
+
+    private CompletionStage<PerShard<GroupWatch>> groups() {
         byte[] key = KeyClient.bytes(range.key());
         return keys.context()
                 .groups()
-                .send(all -> (range.prefix() ? all.ofPrefix(key) : PerShard.single(all.ofName(key)))
-                        .map(group -> new GroupWatch(this, keys, group, range))
-                        .askAll(group -> group.readPresent().thenApply(answer -> new Present(group, answer))));
+                .send(all -> CompletableFuture.completedFuture(
+                        (range.prefix() ? all.ofPrefix(key) : PerShard.single(all.ofName(key)))
+                                .map(group -> new GroupWatch(this, keys, group, range))));
+    }
+
+    /** Returns the value if the start has failed for an outage, and throws any other failure. */
+    private <T> T ifOutage(Throwable failure, T value) {
+        if (!Operation.isOutage(failure) || keys.context().session().isClosed()) {
+            throw Operation.unchecked(failure);
+        } else if (!beganInOutage.getAndSet(true)) {
+            LOG.warn(
+                    "the watch of {} lacks current values until the cluster answers: {}",
+                    range.key(),
+                    Operation.unchecked(failure).getMessage());
+        }
+        return value;
     }
 
     private Watch begin(List<Present> present) {
         keys.context().add(activity);
         try {
-            present.forEach(first -> first.group().deliver(first.answer()));
+            present.forEach(first -> first.answer().ifPresent(answer -> deliverFirst(first.group(), answer)));
         } catch (RuntimeException failure) {
             CompletionStage<?> unused = end();
             throw failure;
         }
         present.forEach(first -> first.group().next());
+        if (present.isEmpty()) {
+            searchGroups();
+        }
         return this;
+    }
+
+    private void deliverFirst(GroupWatch group, Applied answer) {
+        try {
+            group.deliver(answer);
+        } catch (RuntimeException failure) {
+            ifOutage(failure, group); // the group reads its state again
+        }
+    }
+
+    /** Asks for the shards until the cluster names them. */
+    private void searchGroups() {
+        if (hasEnded()) {
+            return;
+        }
+        groups().whenComplete((all, failure) -> {
+            if (failure == null) {
+                all.all().forEach(GroupWatch::next);
+            } else if (Operation.isFinal(failure)) {
+                fail(Operation.unchecked(failure));
+            } else {
+                keys.context().connection().runtime().pause(BETWEEN_SEARCHES).thenRun(this::searchGroups);
+            }
+        });
     }
 
     /** Whether it is closed, or its client is. */
     boolean hasEnded() {
-        boolean hasEnded = closed || keys.context().connection().isClosed();
-        if (hasEnded) {
-            keys.context().remove(activity);
+        if (!closed && keys.context().connection().isClosed()) {
+            ConnectionRuntime client = keys.context().connection().runtime();
+            if (!client.isClosedInOrder()) {
+                stopped.completeExceptionally(new UnavailableException(client.closedReason()));
+            }
+            CompletionStage<?> unused = end();
         }
-        return hasEnded;
+        return closed;
     }
 
     void inTurn(Runnable task) {

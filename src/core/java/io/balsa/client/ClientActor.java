@@ -322,6 +322,10 @@ final class ClientActor {
 
     private Behavior<Command> onTick() {
         ticking = false;
+        long now = adminRequests.nanos();
+        if (dispatcher.isUnserved(now)) {
+            requestQueue.outages().report(now, () -> dispatcher.reason(now));
+        }
         adminRequests.tick();
         dispatcher.tick(adminRequests);
         subscriptions.tick();
@@ -354,6 +358,7 @@ final class ClientActor {
         if (!requestQueue.gathering().letsClientWait(adminRequests.nanos()) || pendingClose.isPresent()) {
             requestQueue.drainTo(dispatcher.sendQueue());
         }
+        requestQueue.outages().removal().ifPresent(this::endForRemoval);
         dispatcher.sendPending(adminRequests);
         pendingClose.filter(request -> dispatcher.mayCloseSession()).ifPresent(this::closeOwnSession);
         boolean idle = dispatcher.isIdle() && adminRequests.isIdle() && subscriptions.isIdle();
@@ -362,6 +367,11 @@ final class ClientActor {
             timers.startSingleTimer(Signal.TICK, dispatcher.pollInterval(adminRequests));
         }
         return Behaviors.same();
+    }
+
+    private void endForRemoval(String reason) {
+        dispatcher.endForRemoval(reason);
+        subscriptions.endAll(new Outcome.Refused<>(Outcome.Refusal.SET_REMOVED, reason));
     }
 
     /** The child that receives large answers and passes them to the client. */

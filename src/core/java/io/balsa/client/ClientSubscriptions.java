@@ -367,6 +367,10 @@ final class ClientSubscriptions {
         subscriptions.clear();
     }
 
+    void endAll(Outcome<Void> outcome) {
+        List.copyOf(subscriptions.values()).forEach(state -> end(state, outcome));
+    }
+
     private void end(State state, Outcome<Void> outcome) {
         subscriptions.remove(state.subscriber);
         timers.cancel(state);

@@ -95,9 +95,12 @@ final class GroupRoutes {
         if (placed.isPresent()) {
             return find.apply(placed.get());
         }
+        if (setup.shards().map().sharding().isRemoved(name)) {
+            String why = "the set " + name + " was removed; client.sh shard list shows the others";
+            return new Found(main, path, Optional.of(HttpProblem.of(ProblemType.NO_SUCH_RESOURCE, why)));
+        }
         boolean isDeclared =
-                setOfGroup.values().stream().anyMatch(set -> set.name().equals(name))
-                        && !setup.shards().map().sharding().isRemoved(name);
+                setOfGroup.values().stream().anyMatch(set -> set.name().equals(name));
         return new Found(
                 main,
                 path,

@@ -57,6 +57,7 @@ final class GrowingMessagesTest {
             "AdminReply$Status.replica",
             "AdminReply$Status.replica.digests.leftOut",
             "AdminReply$Status.replica.store",
+            "AdminReply$Status.replica.removedSets",
             "AdminReply$Snapshots.snapshots.0.files",
             "AdminReply$Transferred.reason",
             "ClientRequest$OpenSession.expireAfterMillis",

@@ -103,7 +103,9 @@ public final class SampleMessages {
             true,
             List.of(new Alarm(Alarm.QUOTA_WARNING, false, "what", "how")),
             List.of(new MachineVersion("bank", 2, 1, 3)),
-            Optional.of(new StoreStatus(1, 2, true, false, 3, 4, 5, 6)));
+            Optional.of(new StoreStatus(1, 2, true, false, 3, 4, 5, 6)),
+            Optional.empty(),
+            List.of("gone"));
 
     private final ActorTestKit kit;
 

@@ -93,7 +93,9 @@ public sealed interface Outcome<T> {
         /** The nodes do not accept the token or certificate of this client, or its role may not do this. */
         DENIED,
         /** The state machine has no reader of events with this name. */
-        NO_READER;
+        NO_READER,
+        /** An operator has removed the set of shards. */
+        SET_REMOVED;
 
         /**
          * Returns whether the nodes refuse the client as such, and not this particular request. Such a refusal may end

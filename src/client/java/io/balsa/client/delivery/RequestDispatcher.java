@@ -367,19 +367,30 @@ public final class RequestDispatcher {
         sender.endUnsent(sendQueue.takeAll(), new Outcome.Refused<>(refusal, reason));
     }
 
+    /** Ends all open requests because their set was removed. One that may have been applied stays unknown. */
+    public void endForRemoval(String reason) {
+        refuseAll(Outcome.Refusal.SET_REMOVED, reason);
+        close(reason);
+    }
+
+    /** Returns whether no server answers, or a request needs a leader and none is known. */
+    public boolean isUnserved(long now) {
+        return endpoints.anyServer(now).isEmpty() || (endpoints.leader(now).isEmpty() && wantsLeader());
+    }
+
     private boolean wantsLeader() {
         return Call.Kind.FOR_LEADER.stream().anyMatch(sendQueue::has)
                 || !inFlight.select(pending -> !pending.isForAnyServer()).isEmpty();
     }
 
-    private String reason(long now) {
+    /** Returns why requests get no answer. A node that has passed one on may have given the same reason. */
+    public String reason(long now) {
         if (endpoints.anyServer(now).isEmpty()) {
             return endpoints.describeSilence(now);
         }
-        String details = problem.isEmpty() ? "" : "; " + problem;
-        return endpoints
-                .leader(now)
-                .map(leader -> leader.asLeader() + " did not confirm in time" + details)
-                .orElse("no leader is known" + details);
+        Optional<Endpoint> leader = endpoints.leader(now);
+        String verdict = leader.isPresent() ? "did not confirm in time" : "no leader is known";
+        String own = leader.map(known -> known.asLeader() + " ").orElse("") + verdict;
+        return problem.contains(verdict) ? problem : own + (problem.isEmpty() ? "" : "; " + problem);
     }
 }

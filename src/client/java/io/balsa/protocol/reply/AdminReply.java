@@ -72,6 +72,12 @@ public sealed interface AdminReply {
             return replica.flatMap(own -> own.allSets().or(own::shards)).orElse(List.of());
         }
 
+        /** The names of the sets whose removal this server knows to be committed. */
+        @InternalApi
+        public List<String> removedSets() {
+            return replica.flatMap(Replica::removedSets).orElse(List.of());
+        }
+
         /** The state on disk of this server; empty when it has none. */
         public Optional<StoreStatus> store() {
             return replica.flatMap(Replica::store);
@@ -94,6 +100,7 @@ public sealed interface AdminReply {
      * @param store its state on disk; missing when it has none
      * @param shards the sets of its cluster; only in the main group, and missing when there is none
      * @param allSets replaces {@code shards} if a set has more shards than a client of 1.1.0 can read
+     * @param removedSets the names of the sets that were removed; missing when there is none, and before 1.3.0
      */
     record Replica(
             long generation,
@@ -108,7 +115,8 @@ public sealed interface AdminReply {
             List<MachineVersion> versions,
             Optional<StoreStatus> store,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> shards,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> allSets) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> allSets,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> removedSets) {
 
         @InternalApi
         public Replica {}
@@ -127,7 +135,8 @@ public sealed interface AdminReply {
                 List<Alarm> alarms,
                 List<MachineVersion> versions,
                 Optional<StoreStatus> store,
-                Optional<List<ShardSet>> sets) {
+                Optional<List<ShardSet>> sets,
+                List<String> removed) {
             this(
                     generation,
                     usedBytes,
@@ -141,7 +150,8 @@ public sealed interface AdminReply {
                     versions,
                     store,
                     sets.map(all -> all.stream().map(ShardSet::forFifthLevel).toList()),
-                    sets.filter(all -> all.stream().anyMatch(ShardSet::needsSixthLevel)));
+                    sets.filter(all -> all.stream().anyMatch(ShardSet::needsSixthLevel)),
+                    Optional.of(removed).filter(names -> !names.isEmpty()));
         }
 
         /** The replica of a cluster without shards. */
@@ -169,7 +179,8 @@ public sealed interface AdminReply {
                     alarms,
                     versions,
                     store,
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of());
         }
 
         @InternalApi
@@ -182,6 +193,12 @@ public sealed interface AdminReply {
         @Override
         public Optional<List<ShardSet>> allSets() {
             return allSets;
+        }
+
+        @InternalApi
+        @Override
+        public Optional<List<String>> removedSets() {
+            return removedSets;
         }
     }
 

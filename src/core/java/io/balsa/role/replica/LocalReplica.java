@@ -268,7 +268,10 @@ public final class LocalReplica implements Replica {
                 alarms(),
                 versions.running(),
                 applied.engine().map(engine -> storeStatus(usage.onDisk(), engine)),
-                placement.sets());
+                placement.sets(),
+                node.committedConfiguration().decisions().sharding().removed().stream()
+                        .map(removed -> removed.set().name())
+                        .toList());
     }
 
     private StoreStatus storeStatus(StoreUsage usage, Engine.Stats engine) {

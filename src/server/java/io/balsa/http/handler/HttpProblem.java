@@ -107,6 +107,7 @@ public final class HttpProblem extends RuntimeException {
                     case FAILED_QUERY, UNSUPPORTED -> ProblemType.OTHER_MACHINE;
                     case OUT_OF_RANGE -> ProblemType.OUT_OF_RANGE;
                     case NO_READER -> ProblemType.NO_SUCH_READER;
+                    case SET_REMOVED -> ProblemType.NO_SUCH_RESOURCE;
                     case FOREIGN -> ProblemType.CONFLICT;
                     case DENIED -> ProblemType.FORBIDDEN;
                     case QUOTA -> ProblemType.QUOTA_EXCEEDED;

@@ -261,6 +261,16 @@ final class DispatcherHarness implements RequestDispatcher.Context {
         return this;
     }
 
+    /** Answers as the node at the other end of a tunnel does when its own client has given up. */
+    DispatcherHarness failsToRelay(ClientRequest request, String reason) {
+        dispatcher.onRelayed(request.request(), new Outcome.Unavailable<>(reason), false, nanos);
+        return this;
+    }
+
+    String reason() {
+        return dispatcher.reason(nanos);
+    }
+
     void close() {
         dispatcher.close("the client was closed");
     }

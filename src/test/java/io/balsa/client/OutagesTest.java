@@ -1,0 +1,36 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.LogLines;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** When a client says that its cluster is away. */
+final class OutagesTest {
+    private final Outages outages = new Outages();
+
+    @Test
+    void aLongOutageIsLoggedEveryFiveMinutesAndShortOnesAreNot() throws Exception {
+        outages.logAs("the shard test-0");
+        try (LogLines log = new LogLines(Connection.class)) {
+            waits(0, 9, "an election");
+            waits(20, 29, "another election");
+            waits(100, 409, "no leader is known");
+            waits(410, 410, "no node answers");
+
+            log.await("no node answers");
+            assertThat(log.all())
+                    .filteredOn(line -> line.startsWith("the shard test-0"))
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("for 10 s: no leader is known"),
+                            second -> assertThat(second).contains("for 310 s"));
+        }
+    }
+
+    private void waits(int from, int to, String reason) {
+        IntStream.rangeClosed(from, to)
+                .forEach(second -> outages.report(Duration.ofSeconds(second).toNanos(), () -> reason));
+    }
+}
