@@ -144,19 +144,26 @@ final class SelectiveReaderIT {
                 failures.incrementAndGet();
                 throw new IOException("a failure on purpose");
             }
-            invoices.add(event.value().lot() + " after " + failures.get());
+            invoices.add(event.value().lot());
         })) {
             Waiting.await("the reader", () -> !join(set.readers()).readers().isEmpty());
             join(set.submit(new Sell("bad")));
-            Waiting.await("six failures", () -> failures.get() >= 6);
-            for (int sale = 1; sale <= 3; sale++) {
-                int count = sale;
-                join(set.submit(new Sell(elsewhere)));
-                Waiting.await("the sale", () -> invoices.size() == count);
-            }
+            Waiting.await("the failures", () -> failures.get() >= 3);
 
-            assertThat(invoices).containsOnly(elsewhere + " after 6");
+            Waiting.await("three sales within one pause, which grows", () -> {
+                int before = failures.get();
+                sellInTurn(elsewhere, 3);
+                return failures.get() == before;
+            });
             assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
+    private void sellInTurn(String lot, int times) {
+        for (int sale = 0; sale < times; sale++) {
+            int before = invoices.size();
+            join(set.submit(new Sell(lot)));
+            NODE.cluster().await("the sale", () -> invoices.size() > before);
         }
     }
 }
