@@ -16,8 +16,9 @@ import java.util.concurrent.CompletionStage;
  * }</pre>
  *
  * <p>An event is confirmed when the handler has returned. If it throws, it gets the same event again, after a pause
- * that grows from 0.1 to 30 seconds. The other shards of a set go on meanwhile. After three failures, or when one call takes 30 seconds, the cluster raises the
- * alarm {@code reader-stuck}. No event is skipped, unless an operator confirms it.
+ * that grows from 0.1 to 30 seconds. The other shards of a set go on meanwhile. After three failures, or when one call
+ * takes 30 seconds, the cluster raises the alarm {@code reader-stuck}. No event is skipped, unless an operator confirms
+ * it.
  *
  * <p>Start it in each instance of a program. The instances hold an {@link Election}, so that only one is active.
  * Another takes over immediately when that one is closed or has failed five times in a row, and after ten seconds when
@@ -81,8 +82,8 @@ public final class EventReader implements AutoCloseable {
      * Completes when this reader or its connection was closed. It waits through outages and upgrades.
      *
      * @return fails with a {@link io.balsa.client.RefusedException} when the reader cannot continue without skipping
-     *     events: it or its set was removed, its bookmark is from another cluster, or it lacks the record of an event. The error
-     *     is also logged
+     *     events: it or its set was removed, its bookmark is from another cluster, or it lacks the record of an event.
+     *     The error is also logged
      */
     public CompletionStage<Void> whenStopped() {
         return loop.stopped().minimalCompletionStage();

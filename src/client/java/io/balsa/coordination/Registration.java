@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 /**
  * A value that is stored as long as this program is running and can reach the cluster. It is stored again when an
  * outage or a pause has ended the session, and when anything else has removed it, until the program closes this object
- * or its {@link Coordination}, or its set is removed. If another program overwrites it, the new value stays until the session is next lost, so
- * give each process its own key. {@link #update} changes the value.
+ * or its {@link Coordination}, or its set is removed. If another program overwrites it, the new value stays until the
+ * session is next lost, so give each process its own key. {@link #update} changes the value.
  */
 public final class Registration implements AutoCloseable {
     private static final Log LOG = new Log(Registration.class);

@@ -91,8 +91,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Completes when this watch, its {@link Coordination} or its connection was closed. Its callbacks run on a dedicated
-     * thread, and may block.
+     * Completes when this watch, its {@link Coordination} or its connection was closed. Its callbacks run on a
+     * dedicated thread, and may block.
      *
      * @return fails with a {@link io.balsa.client.RefusedException} when its set was removed, which is also logged, and
      *     with an {@link UnavailableException} when its client has failed
