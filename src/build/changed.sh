@@ -38,6 +38,8 @@ compile() {
 }
 
 compile_all() {
+    # JarVersions takes a Connection without it in the same folder for that of an old release.
+    case $* in */client/Connection.java*) set -- "$@" $(find $sources -name JarVersions.java) ;; esac
     compile classes $(printf '%s\n' "$@" | grep -v '^src/test/' | sort -u)
     compile test-classes $(printf '%s\n' "$@" | grep '^src/test/' | sort -u)
 }
@@ -112,7 +114,6 @@ rm -rf "$changed"
 mkdir -p "$changed/classes" "$changed/test-classes"
 stale=$(stale_sources)
 if [ -n "$stale" ]; then
-    # JarVersions takes a Connection without it in the same folder for that of an old release.
-    compile_all $stale $(echo "$stale" | grep -q /client/Connection.java && find $sources -name JarVersions.java)
+    compile_all $stale
     compile_all $(callers)
 fi
