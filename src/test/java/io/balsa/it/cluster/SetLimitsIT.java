@@ -3,6 +3,7 @@ package io.balsa.it.cluster;
 import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.cli.InProcessClient;
 import io.balsa.client.Connection;
@@ -17,6 +18,7 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.ShardSet;
+import io.balsa.protocol.Target;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
 import io.balsa.typed.Event;
@@ -33,8 +35,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -187,6 +191,32 @@ final class SetLimitsIT {
             assertThat(slow).isNotDone();
             goesOn.complete(null);
             assertThat(join(slow)).isOne();
+        }
+    }
+
+    @Test
+    void aWatchStartsWhileOneShardHangsAndGetsItsValuesLater() {
+        try (TestCluster cluster = TestCluster.of(KeyValueMachine::new)
+                        .nodes(1)
+                        .shards(SET.name(), SET.count(), Wallets::new)
+                        .start();
+                Connection hasty = Connection.open(
+                        List.of(cluster.leader().address()),
+                        new Target("", ""),
+                        ConfigFactory.parseString("raft.client.timeout = 1s").withFallback(cluster.config()));
+                Coordination writer = Coordination.ofSet(cluster.client(), SET.name());
+                Coordination watcher = Coordination.ofSet(hasty, SET.name())) {
+            IntStream.range(0, 20).forEach(key -> writer.map("m").put("k" + key, "v"));
+            List<String> seen = new CopyOnWriteArrayList<>();
+            CompletableFuture<Void> goesOn = block(cluster.leader(), SET.group(SET.shardOf("m/k0")));
+
+            watcher.map("m").watchAll(change -> seen.add(change.key()));
+
+            cluster.await("the other shards", () -> !seen.isEmpty());
+            assertThat(seen).doesNotContain("k0");
+            goesOn.complete(null);
+            cluster.await("all values", () -> seen.size() >= 20);
+            assertThat(seen).doesNotHaveDuplicates();
         }
     }
 
