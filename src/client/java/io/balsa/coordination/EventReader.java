@@ -62,7 +62,8 @@ public final class EventReader implements AutoCloseable {
 
     /**
      * Starts a reader for a handler that stores {@link Event#bookmark} in one transaction with its results, and so
-     * handles each event exactly once. It need store nothing for an event that has no result.
+     * handles each event exactly once. It need store nothing for an event that has no result. It must commit before it
+     * returns, because an event that has not moved the bookmark by then is not delivered again.
      *
      * @param stored returns the stored bookmark; null or "0" before the first. It is called whenever this instance
      *     becomes active, after each failure, and before events are confirmed, but never while the handler runs. It may

@@ -194,6 +194,7 @@ public final class SharedMap {
      * Calls a listener with the current value of a key, if it has one, and then with each change, once and in order.
      * The current value is delivered on the calling thread. If the cluster or a shard does not answer within {@code
      * raft.client.timeout}, this method logs a warning and returns, and the listener gets the value after the outage.
+     * A program that must not start without the value can call {@link #get} first, which fails instead.
      *
      * <p>The nodes keep only recent changes. After a long interruption the listener gets the current value instead of
      * the changes that led to it.
