@@ -225,7 +225,7 @@ final class HandlerLoop<E> {
         }
         if (Thread.currentThread() != thread && !Waits.uninterruptibly(stopped, beforeInterrupt)) {
             interruptHandler();
-            if (!Waits.uninterruptibly(stopped, ReaderInstance.SLOW)) {
+            if (!isIdle && !Waits.uninterruptibly(stopped, ReaderInstance.SLOW)) {
                 LOG.warn(
                         "{} is closed, but its handler has not returned. No other instance takes over until it does,"
                                 + " or the connection is closed",

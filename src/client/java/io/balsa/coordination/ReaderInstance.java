@@ -42,6 +42,7 @@ public final class ReaderInstance<E> {
     private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration ABRUPT_DRAIN = Duration.ofSeconds(2);
+    private static final Duration LAST_READ = Duration.ofSeconds(2);
 
     /** While events are queued, the stored bookmark is read at this interval, and not after each of them. */
     private static final Duration BETWEEN_READS = Duration.ofSeconds(1);
@@ -78,6 +79,9 @@ public final class ReaderInstance<E> {
 
     /** Whether {@link #events} was opened in the present term, and may go on. */
     private volatile boolean isSubscribed;
+
+    /** Whether the newest confirmation of the program waits for the next read of the stored bookmark. */
+    private volatile boolean isDeferred;
 
     /** The program has the events up to these, so a later term does not hand them out again. */
     private volatile Bookmarks handedOut = NOTHING;
@@ -243,6 +247,7 @@ public final class ReaderInstance<E> {
             events = subscriptions.apply(after);
             pauses.values().removeIf(CompletableFuture::isDone);
             pauses.forEach(events::postpone);
+            isDeferred = false;
             lastStored = after;
             begunAt = after;
             isSubscribed = true;
@@ -300,7 +305,9 @@ public final class ReaderInstance<E> {
     /** Says that the program has handled this event, and all that it has got before. */
     public void confirm(Event<E> event) {
         Bookmarks handled = event.bookmarks();
-        if (registersAtOnce || closed || fetched.isEmpty() || System.nanoTime() - readAt > BETWEEN_READS.toNanos()) {
+        boolean isDue = closed || fetched.isEmpty() || System.nanoTime() - readAt > BETWEEN_READS.toNanos();
+        isDeferred = !registersAtOnce && !isDue;
+        if (!isDeferred) {
             sendConfirmation(handled);
         }
         confirmed = handled;
@@ -419,10 +426,19 @@ public final class ReaderInstance<E> {
         Optional.ofNullable(events).ifPresent(EventSubscription::close);
         checkDrained();
         Future<?> unused = TimerThread.completeAfter(drained, null, SLOW)
-                .thenCompose(over -> confirmations())
+                .thenCompose(over -> lastConfirmations())
                 .thenCompose(ended -> election.leave())
                 .whenComplete((done, expiresLater) -> left.complete(null));
         return left;
+    }
+
+    /** Sends the confirmation that is still due, and does not wait long for a database that hangs. */
+    private CompletionStage<?> lastConfirmations() {
+        if (isDeferred && isSubscribed && !confirmed.areBehind(handedOut)) { // after a failure, results may be lost
+            sendConfirmation(confirmed);
+        }
+        return TimerThread.completeAfter(storedRead.get().copy(), null, LAST_READ)
+                .thenCompose(read -> lastConfirmation);
     }
 
     /** Returns the words with which an operator finds an event. */

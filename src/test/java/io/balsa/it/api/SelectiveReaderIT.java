@@ -8,6 +8,7 @@ import io.balsa.coordination.EventReader;
 import io.balsa.it.fixture.Auction;
 import io.balsa.it.fixture.Auction.Bid;
 import io.balsa.it.fixture.Auction.News;
+import io.balsa.it.fixture.Auction.Raised;
 import io.balsa.it.fixture.Auction.Sell;
 import io.balsa.it.fixture.Auction.Sold;
 import io.balsa.it.fixture.Waiting;
@@ -20,6 +21,8 @@ import io.balsa.typed.TypedClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -109,22 +112,82 @@ final class SelectiveReaderIT {
     }
 
     @Test
+    void theEndOfAWaitInASetCountsOnlyWantedEvents() {
+        try (EventSubscription<Sold> events = set.events(READER, Sold.class)) {
+            join(events.next(Duration.ZERO));
+            join(set.submit(new Bid("a")));
+            assertThat(join(events.next(Duration.ZERO))).isEmpty();
+
+            join(set.submit(new Bid("a")));
+            join(set.submit(new Sell("a")));
+
+            assertThat(join(events.next(Duration.ZERO)))
+                    .extracting(Event::value)
+                    .containsExactly(new Sold("a"));
+        }
+    }
+
+    @Test
+    void aReaderThatIsClosedAmidQueuedEventsConfirmsThoseThatItHasHandled() {
+        keepBids("a", "b", "c");
+        CompletableFuture<EventReader> reader = new CompletableFuture<>();
+        EventReader.Handler<Raised> closesAtSecond = event -> {
+            if (event.value().lot().equals("b")) {
+                join(reader).close();
+            }
+        };
+
+        reader.complete(EventReader.start(group, READER, Raised.class, stored::get, closesAtSecond));
+
+        join(join(reader).whenStopped());
+        NODE.cluster().await("the confirmation", () -> join(group.readers()).kept() == 1);
+    }
+
+    @Test
+    void aDatabaseThatHangsDoesNotKeepAClosedReaderElected() {
+        keepBids("a");
+        CompletableFuture<Void> handled = new CompletableFuture<>();
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        Callable<String> hanging = () -> handled.isDone() && hangs.complete(null) ? answer.get() : "0";
+        EventReader first = EventReader.start(group, READER, News.class, hanging, event -> handled.complete(null));
+        join(hangs);
+
+        try (EventReader second = EventReader.start(group, READER, News.class, stored::get, this::invoice)) {
+            assertThat(CompletableFuture.runAsync(first::close)).succeedsWithin(Duration.ofSeconds(20));
+            NODE.cluster().await("the successor", second::isActive);
+        } finally {
+            answer.complete("0");
+        }
+    }
+
+    private void keepBids(String... lots) {
+        try (EventSubscription<News> events = group.events(READER, News.class)) {
+            join(events.next(Duration.ZERO));
+        }
+        List.of(lots).forEach(lot -> join(group.submit(new Bid(lot))));
+    }
+
+    @Test
     void belowTheSeventhLevelTheEventsAfterTheBookmarkAreKept() throws Exception {
         try (TestCluster old = TestCluster.of(Auction::new)
                 .nodes(1)
                 .setting("raft.format-level", FormatLevel.SIXTH)
                 .start()) {
             TypedClient lots = TypedClient.of(old.client());
-            for (String lot : List.of("a", "b")) {
-                join(lots.submit(new Sell(lot)));
-                join(lots.submit(new Bid(lot)));
-                try (EventReader reader = EventReader.start(lots, READER, News.class, stored::get, this::invoice)) {
-                    Waiting.await(lot, () -> join(lots.readers()).kept() <= 1);
-                    assertThat(reader.whenStopped()).isNotDone();
-                }
-            }
+            sellAndBid(lots, "a");
+            sellAndBid(lots, "b");
             assertThat(invoices).containsExactly("a", "b");
             assertThat(join(lots.readers()).kept()).isEqualTo(1);
+        }
+    }
+
+    private void sellAndBid(TypedClient lots, String lot) throws Exception {
+        join(lots.submit(new Sell(lot)));
+        join(lots.submit(new Bid(lot)));
+        try (EventReader reader = EventReader.start(lots, READER, News.class, stored::get, this::invoice)) {
+            Waiting.await(lot, () -> join(lots.readers()).kept() <= 1);
+            assertThat(reader.whenStopped()).isNotDone();
         }
     }
 
