@@ -89,6 +89,9 @@ public final class ReaderInstance<E> {
     /** The shard of the last of those events. */
     private volatile int shard;
 
+    /** Present once a stream has ended, and has dropped the events after these from its buffer. */
+    private volatile Optional<Bookmarks> lastDelivered = Optional.empty();
+
     private volatile Bookmarks begunAt = Bookmarks.CONFIRMED;
     private volatile Bookmarks refusedAt = Bookmarks.CONFIRMED;
     private volatile Bookmarks confirmed = NOTHING;
@@ -315,9 +318,13 @@ public final class ReaderInstance<E> {
     }
 
     private void checkDrained() {
-        if (closed && !confirmed.areBehind(handedOut)) {
+        if (closed && isAllConfirmed()) {
             drained.complete(null);
         }
+    }
+
+    private boolean isAllConfirmed() {
+        return !confirmed.areBehind(lastDelivered.orElse(handedOut));
     }
 
     private void sendConfirmation(Bookmarks handled) {
@@ -405,6 +412,13 @@ public final class ReaderInstance<E> {
         return closeWhenDrained();
     }
 
+    /** Does {@link #closeWhenDrained} for a program that gets no event after these, although it has asked for more. */
+    public CompletionStage<?> closeAfter(Bookmarks delivered) {
+        lastDelivered = Optional.of(delivered);
+        checkDrained();
+        return closeWhenDrained();
+    }
+
     /** Does {@link #close} for a program that has failed or is terminated, and gives it a moment to confirm. */
     public CompletionStage<?> closeAbruptly() {
         Future<?> unused = TimerThread.completeAfter(drained, null, ABRUPT_DRAIN);
@@ -434,7 +448,7 @@ public final class ReaderInstance<E> {
 
     /** Sends the confirmation that is still due, and does not wait long for a database that hangs. */
     private CompletionStage<?> lastConfirmations() {
-        if (isDeferred && isSubscribed && !confirmed.areBehind(handedOut)) { // after a failure, results may be lost
+        if (isDeferred && isSubscribed && isAllConfirmed()) { // after a failure, results may be lost
             sendConfirmation(confirmed);
         }
         return TimerThread.completeAfter(storedRead.get().copy(), null, LAST_READ)

@@ -11,12 +11,14 @@ import io.balsa.model.LogEntry;
 import io.balsa.threads.Log;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -113,11 +115,21 @@ public final class BalsaStreams {
                 () -> new ReaderInstance<>(machine, reader, type, start.get(), new Log(Balsa.class));
         return Source.<EventDelivery<E>, Object>fromMaterializer((materializer, attributes) -> {
                     ReaderInstance<E> own = Shutdown.handsOver(open.get(), materializer.system(), connection);
-                    return elements(connection, () -> own, BalsaStreams::nextDelivery, ReaderInstance::closeWhenDrained)
-                            .watchTermination((none, ended) -> ended.handle(
-                                    (done, failure) -> failure == null ? own.closeWhenDrained() : own.closeAbruptly()));
+                    return deliveries(own, connection);
                 })
                 .mapMaterializedValue(later -> NotUsed.getInstance());
+    }
+
+    /** The source reads ahead into a buffer. Only the events that have left it can still be confirmed at its end. */
+    private static <E> Source<EventDelivery<E>, Object> deliveries(ReaderInstance<E> reader, Connection connection) {
+        AtomicReference<Bookmarks> delivered = new AtomicReference<>(Bookmarks.CONFIRMED);
+        return elements(connection, () -> reader, BalsaStreams::nextDelivery, ReaderInstance::closeWhenDrained)
+                .map(delivery -> {
+                    delivered.set(delivery.event().bookmarks());
+                    return delivery;
+                })
+                .watchTermination((none, ended) -> ended.handle((done, failure) ->
+                        failure == null ? reader.closeAfter(delivered.get()) : reader.closeAbruptly()));
     }
 
     private static <E> CompletionStage<Optional<EventDelivery<E>>> nextDelivery(ReaderInstance<E> reader) {

@@ -174,7 +174,9 @@ final class EventSubscribersTest {
 
         subscriber.expectNoMessage(Duration.ofSeconds(3));
         done.complete(null);
-        expect(subscriber, "b");
+        assertThat(subscriber.receiveMessage(Duration.ofSeconds(15)).value())
+                .as("the events that the stream has only read ahead hold up no successor")
+                .isEqualTo(new Pinned("b"));
     }
 
     @Test
