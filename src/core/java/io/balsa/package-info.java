@@ -127,6 +127,7 @@
  *   a client searches for the leader            client.link.Endpoints; client.delivery.RequestDispatcher probes the
  *                                               servers and retries requests
  *   a client reads variables and -D             config.ProcessSettings
+ *   a long outage is logged, or a set is gone   client.Outages; client.ShardConnections#endIfRemoved asks
  *   an HTTP client switches to another node     client.tunnel.Failover, for client.HttpTransport; http.tunnel is the
  *                                               node's end
  *   a repeated command is applied once          machine.session.Sessions#apply
@@ -145,6 +146,7 @@
  *   a date in foreign JSON is understood        show.machine.JsonMeanings asks; typed.json.ForeignValues has the rules
  *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
  *   a reader gets events                        typed.EventSubscription asks, typed.effect.KeptEvents answers
+ *   an event is unwanted, or has no result      typed.WantedEvents, typed.GroupEvents; typed.effect.Events#pass
  *   a type is checked by a round trip           typed.json.TypeTrial, typed.StateReadBack, machine.version.ReplayCheck
  *   a command finds its named state machine     machine.HostedMachines, model.MachineAddress
  *   what a state machine can do                 machine.HostedMachine

@@ -45,7 +45,7 @@ public final class FormatLevel {
     /**
      * Typed state machines read the time zones, currencies and charsets in a command by fixed lists, and a time with
      * the offset that it has, whatever their JDK knows. The log of a shard has its {@link OwnKeys}, and its state
-     * machines refuse the keys of other shards.
+     * machines refuse the keys of other shards. A reader of events keeps the position that its program has stored.
      */
     public static final int SEVENTH = 7;
 

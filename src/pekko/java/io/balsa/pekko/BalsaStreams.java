@@ -11,12 +11,14 @@ import io.balsa.model.LogEntry;
 import io.balsa.threads.Log;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -72,6 +74,7 @@ public final class BalsaStreams {
      * Returns the events of {@link TypedClient#events(String, Class)}. Confirm each when it is handled, and in order,
      * because a confirmation includes all earlier events. Therefore, let a failure end the stream, and do not resume
      * it. Of several streams of one reader, only one is active, as with an {@link io.balsa.coordination.EventReader}.
+     * A stream that is cancelled stays the active one until its events are confirmed, for up to 30 seconds.
      *
      * <p>The source waits through outages, for a cluster that has not started, and for an upgrade that is in progress.
      * It completes when the node, the connection or the actor system shuts down gracefully. Otherwise it fails as
@@ -96,7 +99,8 @@ public final class BalsaStreams {
      * Like {@link #events(TypedClient, String, Class)}, but for a reader that stores each event's bookmark with its
      * results.
      *
-     * @param stored fetches that bookmark whenever this stream becomes active; "0" before the first. It must not block
+     * @param stored fetches that bookmark whenever this stream becomes active, and before events are confirmed; "0"
+     *     before the first. It must not block
      */
     public static <E> Source<EventDelivery<E>, NotUsed> events(
             TypedClient machine, String reader, Class<E> type, Supplier<? extends CompletionStage<String>> stored) {
@@ -109,12 +113,23 @@ public final class BalsaStreams {
         Connection connection = machine.connection();
         Supplier<ReaderInstance<E>> open =
                 () -> new ReaderInstance<>(machine, reader, type, start.get(), new Log(Balsa.class));
-        return Source.<EventDelivery<E>, NotUsed>fromMaterializer((materializer, attributes) -> elements(
-                        connection,
-                        () -> Shutdown.handsOver(open.get(), materializer.system(), connection),
-                        BalsaStreams::nextDelivery,
-                        ReaderInstance::closeWhenDrained))
+        return Source.<EventDelivery<E>, Object>fromMaterializer((materializer, attributes) -> {
+                    ReaderInstance<E> own = Shutdown.handsOver(open.get(), materializer.system(), connection);
+                    return deliveries(own, connection);
+                })
                 .mapMaterializedValue(later -> NotUsed.getInstance());
+    }
+
+    /** The source reads ahead into a buffer. Only the events that have left it can still be confirmed at its end. */
+    private static <E> Source<EventDelivery<E>, Object> deliveries(ReaderInstance<E> reader, Connection connection) {
+        AtomicReference<Bookmarks> delivered = new AtomicReference<>(Bookmarks.CONFIRMED);
+        return elements(connection, () -> reader, BalsaStreams::nextDelivery, ReaderInstance::closeWhenDrained)
+                .map(delivery -> {
+                    delivered.set(delivery.event().bookmarks());
+                    return delivery;
+                })
+                .watchTermination((none, ended) -> ended.handle((done, failure) ->
+                        failure == null ? reader.closeAfter(delivered.get()) : reader.closeAbruptly()));
     }
 
     private static <E> CompletionStage<Optional<EventDelivery<E>>> nextDelivery(ReaderInstance<E> reader) {

@@ -1,0 +1,232 @@
+package io.balsa.it.api;
+
+import static io.balsa.it.fixture.Waiting.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.coordination.EventReader;
+import io.balsa.it.fixture.Auction;
+import io.balsa.it.fixture.Auction.Bid;
+import io.balsa.it.fixture.Auction.News;
+import io.balsa.it.fixture.Auction.Raised;
+import io.balsa.it.fixture.Auction.Sell;
+import io.balsa.it.fixture.Auction.Sold;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.model.FormatLevel;
+import io.balsa.testkit.TestCluster;
+import io.balsa.testkit.TestClusterExtension;
+import io.balsa.typed.Event;
+import io.balsa.typed.EventSubscription;
+import io.balsa.typed.TypedClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Readers that have a result for only some events, or fail on one. */
+@Tag("light")
+final class SelectiveReaderIT {
+    private static final String READER = "invoices";
+
+    @RegisterExtension
+    static final TestClusterExtension NODE =
+            TestClusterExtension.of(TestCluster.of(Auction::new).nodes(1).shards("lots", 2, Auction::new));
+
+    private final TypedClient group = TypedClient.of(NODE.cluster().client());
+    private final TypedClient set = TypedClient.ofSet(NODE.cluster().client(), "lots");
+    private final List<String> invoices = new CopyOnWriteArrayList<>();
+    private final AtomicReference<String> stored = new AtomicReference<>("0");
+
+    @AfterEach
+    void removeReader() {
+        join(group.removeReader(READER));
+        join(set.removeReader(READER));
+    }
+
+    @Test
+    void aHandlerStoresItsBookmarkOnlyWithItsResults() throws Exception {
+        survivesRestartsButNoLoss(set, News.class);
+    }
+
+    @Test
+    void aReaderAsksForOneKindOfEvent() throws Exception {
+        survivesRestartsButNoLoss(group, Sold.class);
+    }
+
+    private void survivesRestartsButNoLoss(TypedClient lots, Class<? extends News> type) throws Exception {
+        run(lots, type, List.of());
+        run(lots, type, List.of("a"));
+        String backup = stored.get();
+        run(lots, type, List.of("b", "c"));
+        assertThat(invoices).containsExactlyInAnyOrder("a", "b", "c");
+
+        stored.set(backup);
+        EventReader restored = EventReader.start(lots, READER, type, stored::get, this::invoice);
+        assertThatThrownBy(() -> join(restored.whenStopped())).hasMessageContaining("its stored position is too old");
+    }
+
+    private void run(TypedClient lots, Class<? extends News> type, List<String> sold) throws Exception {
+        try (EventReader reader = EventReader.start(lots, READER, type, stored::get, this::invoice)) {
+            Waiting.await("the reader", () -> !join(lots.readers()).readers().isEmpty());
+            sold.forEach(lot -> join(lots.submit(new Sell(lot))));
+            List.of("a", "b", "c", "d").forEach(lot -> join(lots.submit(new Bid(lot))));
+            Waiting.await(
+                    "all confirmations",
+                    () -> join(lots.readers()).kept() == 0
+                            || reader.whenStopped().toCompletableFuture().isDone());
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
+    private void invoice(Event<? extends News> event) {
+        if (event.value() instanceof Sold sold) {
+            invoices.add(sold.lot());
+            stored.set(event.bookmark());
+        }
+    }
+
+    @Test
+    void otherKindsAreConfirmedOnlyAfterTheWantedEventBeforeThem() {
+        try (EventSubscription<Sold> events = group.events(READER, Sold.class)) {
+            join(events.next(Duration.ZERO));
+            join(group.submit(new Sell("a")));
+            join(group.submit(new Bid("b")));
+            List<Event<Sold>> sold = join(events.next(Waiting.LIMIT));
+            assertThat(join(events.next(Duration.ZERO))).isEmpty();
+            join(events.confirm(0));
+            assertThat(join(group.readers()).kept()).isEqualTo(2);
+
+            join(events.confirm(sold.get(0)));
+
+            assertThat(join(group.readers()).kept()).isZero();
+        }
+    }
+
+    @Test
+    void theEndOfAWaitInASetCountsOnlyWantedEvents() {
+        try (EventSubscription<Sold> events = set.events(READER, Sold.class)) {
+            join(events.next(Duration.ZERO));
+            join(set.submit(new Bid("a")));
+            assertThat(join(events.next(Duration.ZERO))).isEmpty();
+
+            join(set.submit(new Bid("a")));
+            join(set.submit(new Sell("a")));
+
+            assertThat(join(events.next(Duration.ZERO)))
+                    .extracting(Event::value)
+                    .containsExactly(new Sold("a"));
+        }
+    }
+
+    @Test
+    void aReaderThatIsClosedAmidQueuedEventsConfirmsThoseThatItHasHandled() {
+        keepBids("a", "b", "c");
+        CompletableFuture<EventReader> reader = new CompletableFuture<>();
+        EventReader.Handler<Raised> closesAtSecond = event -> {
+            if (event.value().lot().equals("b")) {
+                join(reader).close();
+            }
+        };
+
+        reader.complete(EventReader.start(group, READER, Raised.class, stored::get, closesAtSecond));
+
+        join(join(reader).whenStopped());
+        NODE.cluster().await("the confirmation", () -> join(group.readers()).kept() == 1);
+    }
+
+    @Test
+    void aDatabaseThatHangsDoesNotKeepAClosedReaderElected() {
+        keepBids("a");
+        CompletableFuture<Void> handled = new CompletableFuture<>();
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        Callable<String> hanging = () -> handled.isDone() && hangs.complete(null) ? answer.get() : "0";
+        EventReader first = EventReader.start(group, READER, News.class, hanging, event -> handled.complete(null));
+        join(hangs);
+
+        try (EventReader second = EventReader.start(group, READER, News.class, stored::get, this::invoice)) {
+            assertThat(CompletableFuture.runAsync(first::close)).succeedsWithin(Duration.ofSeconds(20));
+            NODE.cluster().await("the successor", second::isActive);
+        } finally {
+            answer.complete("0");
+        }
+    }
+
+    private void keepBids(String... lots) {
+        try (EventSubscription<News> events = group.events(READER, News.class)) {
+            join(events.next(Duration.ZERO));
+        }
+        List.of(lots).forEach(lot -> join(group.submit(new Bid(lot))));
+    }
+
+    @Test
+    void belowTheSeventhLevelTheEventsAfterTheBookmarkAreKept() throws Exception {
+        try (TestCluster old = TestCluster.of(Auction::new)
+                .nodes(1)
+                .setting("raft.format-level", FormatLevel.SIXTH)
+                .start()) {
+            TypedClient lots = TypedClient.of(old.client());
+            sellAndBid(lots, "a");
+            sellAndBid(lots, "b");
+            assertThat(invoices).containsExactly("a", "b");
+            assertThat(join(lots.readers()).kept()).isEqualTo(1);
+        }
+    }
+
+    private void sellAndBid(TypedClient lots, String lot) throws Exception {
+        join(lots.submit(new Sell(lot)));
+        join(lots.submit(new Bid(lot)));
+        try (EventReader reader = EventReader.start(lots, READER, News.class, stored::get, this::invoice)) {
+            Waiting.await(lot, () -> join(lots.readers()).kept() <= 1);
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
+    /** A reader that paused as a whole would try the failing event again before the other shard has had three turns. */
+    @Test
+    void aFailingEventPausesOnlyItsShard() throws Exception {
+        AtomicInteger failures = new AtomicInteger();
+        String elsewhere = IntStream.range(0, 100)
+                .mapToObj(number -> "lot" + number)
+                .filter(lot -> !NODE.cluster()
+                        .shardOf("lots", lot)
+                        .equals(NODE.cluster().shardOf("lots", "bad")))
+                .findFirst()
+                .orElseThrow();
+        try (EventReader reader = EventReader.start(set, READER, Sold.class, event -> {
+            if (event.value().lot().equals("bad")) {
+                failures.incrementAndGet();
+                throw new IOException("a failure on purpose");
+            }
+            invoices.add(event.value().lot());
+        })) {
+            Waiting.await("the reader", () -> !join(set.readers()).readers().isEmpty());
+            join(set.submit(new Sell("bad")));
+            Waiting.await("the failures", () -> failures.get() >= 3);
+
+            Waiting.await("three sales within one pause, which grows", () -> {
+                int before = failures.get();
+                sellInTurn(elsewhere, 3);
+                return failures.get() == before;
+            });
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
+    private void sellInTurn(String lot, int times) {
+        for (int sale = 0; sale < times; sale++) {
+            int before = invoices.size();
+            join(set.submit(new Sell(lot)));
+            NODE.cluster().await("the sale", () -> invoices.size() > before);
+        }
+    }
+}
