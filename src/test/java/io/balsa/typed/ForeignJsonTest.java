@@ -73,7 +73,7 @@ final class ForeignJsonTest {
     private static String applied(byte[] command) {
         return new String(
                 TABLES.requests()
-                        .apply(0L, command, new Origin(1, 0, 0), 0, NameLookup.LISTED)
+                        .apply(0L, command, new Origin(1, 0, 0), 0, NameLookup.LISTED, Optional.empty())
                         .replied(),
                 UTF_8);
     }
@@ -177,7 +177,7 @@ final class ForeignJsonTest {
     void aRequestIsRoutedByWhatItMeans() {
         byte[] question = new RoutingQuestion(command("Deposit {'wallet':'w','cents':5.0}")).encode();
 
-        assertThat(TABLES.query(0L, question, () -> null)).isEqualTo(RoutingQuestion.reply("w"));
+        assertThat(TABLES.query(0L, question, () -> null, Optional.empty())).isEqualTo(RoutingQuestion.reply("w"));
     }
 
     @ParameterizedTest
