@@ -53,8 +53,7 @@ final class ShardConnections {
                 }
             }
             if (System.nanoTime() - deadline >= 0) {
-                throw new UnavailableException("the cluster has no set of shards \"" + name
-                        + "\". If all nodes declare it, client.sh diagnose says why it is not placed yet");
+                throw UnavailableException.noSuchSet(name);
             }
             return TimerThread.pause(PAUSE).thenCompose(later -> open(parent, name, deadline));
         });

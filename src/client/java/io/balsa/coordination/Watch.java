@@ -42,6 +42,7 @@ public final class Watch implements AutoCloseable {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private final AtomicBoolean beganInOutage = new AtomicBoolean();
+    private final AtomicBoolean hasReportedMissingSet = new AtomicBoolean();
 
     /** Guards the fields below. The monitor of this object is not used, because the program could hold it. */
     private final Object lock = new Object();
@@ -162,7 +163,9 @@ public final class Watch implements AutoCloseable {
 
     /** Returns the value if the start has failed for an outage, and throws any other failure. */
     private <T> T ifOutage(Throwable failure, T value) {
-        if (!Operation.isOutage(failure) || keys.context().session().isClosed()) {
+        if (!Operation.isOutage(failure)
+                || lacksSet(failure)
+                || keys.context().session().isClosed()) {
             throw Operation.unchecked(failure);
         } else if (!beganInOutage.getAndSet(true)) {
             LOG.warn(
@@ -207,9 +210,19 @@ public final class Watch implements AutoCloseable {
             } else if (Operation.isFinal(failure)) {
                 fail(Operation.unchecked(failure));
             } else {
+                if (lacksSet(failure) && !hasReportedMissingSet.getAndSet(true)) {
+                    LOG.warn(
+                            "the watch of {} still waits: {}",
+                            range.key(),
+                            Operation.unchecked(failure).getMessage());
+                }
                 keys.context().connection().runtime().pause(BETWEEN_SEARCHES).thenRun(this::searchGroups);
             }
         });
+    }
+
+    private static boolean lacksSet(Throwable failure) {
+        return Waits.causeOf(failure) instanceof UnavailableException unavailable && unavailable.lacksSet();
     }
 
     /** Whether it is closed, or its client is. */

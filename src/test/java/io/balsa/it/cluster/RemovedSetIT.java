@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The users of a set can tell its removal from an outage. */
 @Tag("light")
@@ -89,6 +90,18 @@ final class RemovedSetIT {
         assertThatThrownBy(() -> join(stage))
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining(CAUSE);
+    }
+
+    @Test
+    void aWatchOfAMisspeltSetFails() {
+        Config impatient = ConfigFactory.parseString("raft.client.timeout = 5s").withFallback(cluster.config());
+        try (Connection client = Connection.open(impatient);
+                Coordination shared = Coordination.ofSet(client, "lost")) {
+            Waiting.served(client.admin()::status);
+
+            assertThatThrownBy(() -> shared.map("m").watchAll(change -> {}))
+                    .hasMessageContaining("no set of shards \"lost\"");
+        }
     }
 
     @EachClientKind
