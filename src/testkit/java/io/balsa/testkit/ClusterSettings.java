@@ -61,7 +61,10 @@ final class ClusterSettings {
         chosen.put("raft.data-dir", folder.toString());
         chosen.put(MessageFilter.SETTING, true);
         nodes.forEach(node -> chosen.put("raft.peers." + node.id(), node.address()));
-        Config config = ConfigFactory.parseMap(chosen).withFallback(settings).withFallback(ofThisJvm()).withFallback(DEFAULTS);
+        Config config = ConfigFactory.parseMap(chosen)
+                .withFallback(settings)
+                .withFallback(ofThisJvm())
+                .withFallback(DEFAULTS);
         boolean quick = nodes.size() == 1 && TIMING.stream().noneMatch(key -> has(settings, key));
         return quick ? config.withFallback(SINGLE_NODE_TIMING) : config;
     }

@@ -47,33 +47,40 @@ final class DashboardShardsIT {
                                     .status()
                             == 200);
             nodes.put(1, "/api/v1/kv/colour", "red");
-            for (String[] view : new String[][] {
-                {"", "set-rows", "wallets48node-1: 48"},
-                {"", "quotas", "on node-1, all groups"},
-                {"locks", "rows", "door"},
-                {"keys", "rows", "colour"},
-                {"readers?in=groups/wallets-47", "rows", "report"},
-                {"shards", "hosts", "has 48 of wallets, leads 48"}
-            }) {
-                browser.go(nodes.url(1) + "/#/" + view[0]);
-                Waiting.await(view[0] + " shows " + view[2], () -> browser.text(view[1])
-                        .contains(view[2]));
-                assertThat(browser.cutOff()).isEmpty();
-            }
+            assertViews(browser, nodes);
             browser.picture("48-shards");
-
-            TypedClient wallets = TypedClient.ofSet(nodes.raft(1), "wallets");
-            browser.go(nodes.url(1) + "/#/");
-            Waiting.await("the set has a size, version 1 and some writes per second", () -> {
-                IntStream.range(0, 20)
-                        .mapToObj(i -> wallets.submit(new Wallets.Deposit("owner-" + i, 1)))
-                        .toList()
-                        .forEach(Waiting::join);
-                return browser.text("set-rows").matches(".*: 48[1-9][0-9.]* (bytes|KiB)1[1-9][0-9,]*");
-            });
-            browser.go(nodes.url(1) + "/#/readers");
-            Waiting.await("the reader is behind", () -> browser.text("rows")
-                    .matches("report[1-9][0-9,]*(at least [1-9]|unknown).*"));
+            assertWritesShow(browser, nodes);
         }
+    }
+
+    private static void assertViews(Browser browser, Nodes nodes) throws Exception {
+        for (String[] view : new String[][] {
+            {"", "set-rows", "wallets48node-1: 48"},
+            {"", "quotas", "on node-1, all groups"},
+            {"locks", "rows", "door"},
+            {"keys", "rows", "colour"},
+            {"readers?in=groups/wallets-47", "rows", "report"},
+            {"shards", "hosts", "has 48 of wallets, leads 48"}
+        }) {
+            browser.go(nodes.url(1) + "/#/" + view[0]);
+            Waiting.await(
+                    view[0] + " shows " + view[2], () -> browser.text(view[1]).contains(view[2]));
+            assertThat(browser.cutOff()).isEmpty();
+        }
+    }
+
+    private static void assertWritesShow(Browser browser, Nodes nodes) throws Exception {
+        TypedClient wallets = TypedClient.ofSet(nodes.raft(1), "wallets");
+        browser.go(nodes.url(1) + "/#/");
+        Waiting.await("the set has a size, version 1 and some writes per second", () -> {
+            IntStream.range(0, 20)
+                    .mapToObj(i -> wallets.submit(new Wallets.Deposit("owner-" + i, 1)))
+                    .toList()
+                    .forEach(Waiting::join);
+            return browser.text("set-rows").matches(".*: 48[1-9][0-9.]* (bytes|KiB)1[1-9][0-9,]*");
+        });
+        browser.go(nodes.url(1) + "/#/readers");
+        Waiting.await("the reader is behind", () -> browser.text("rows")
+                .matches("report[1-9][0-9,]*(at least [1-9]|unknown).*"));
     }
 }

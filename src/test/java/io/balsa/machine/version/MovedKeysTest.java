@@ -47,13 +47,13 @@ final class MovedKeysTest {
     interface Wrapped {
         record Id(@RoutingKey String text, int year) {}
 
-        record Open(@RoutingKey Id id, String seller) implements Command<Boolean> {}
+        record Open(@RoutingKey Wrapped.Id id, String seller) implements Command<Boolean> {}
     }
 
     interface MovedWithin {
         record Id(String text, @RoutingKey int year) {}
 
-        record Open(@RoutingKey Id id, String seller) implements Command<Boolean> {}
+        record Open(@RoutingKey MovedWithin.Id id, String seller) implements Command<Boolean> {}
     }
 
     interface ByNewComponent {
