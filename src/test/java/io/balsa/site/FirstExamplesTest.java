@@ -15,8 +15,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The first Java example of each page compiles as it stands, in a project that has the classes of the tutorial. */
 @Tag("long")
 final class FirstExamplesTest {
-    /** {@code SpringPageTest} has Spring on its class path, and {@code ModulePathIT} has a module path. */
-    private static final Set<String> COMPILED_ELSEWHERE = Set.of("spring.md", "platforms.md");
+    /**
+     * {@code SpringPageTest} has Spring on its class path, and {@code ModulePathIT} has a module path. The tour shows
+     * Balsa's own sources, which {@code TourPageTest} compares.
+     */
+    private static final Set<String> COMPILED_ELSEWHERE = Set.of("spring.md", "platforms.md", "tour.md");
 
     static List<String> pages() throws IOException {
         List<String> pages = new ArrayList<>();

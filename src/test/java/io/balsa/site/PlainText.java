@@ -19,7 +19,7 @@ public final class PlainText {
                     "(?:[a-z]+:/|bin|conf)?/[\\w/][\\w/.:@?=-]*\\w",
                     "--[a-z][a-z-]*",
                     "(?<=[Ww]ith |[Ww]ithout |back as |under )(?:after|wait|generation|next|ttl)\\b",
-                    "[a-z]+=\\w+",
+                    "[a-z]+=\\w+(?::[\\w.]*\\w)?",
                     "client\\.sh (?:-o json [a-z ]*[a-z]|log show --entry INDEX|(?:member|backup) \\w+|diagnose)",
                     "-o (?:json|text)",
                     "[A-Z]+_[A-Z_]+",
