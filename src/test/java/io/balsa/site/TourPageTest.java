@@ -48,7 +48,7 @@ final class TourPageTest {
     void theSourceHasTheseLinesInThisOrder(Excerpt excerpt) throws IOException {
         List<String> rest = lines(Files.readString(excerpt.source()));
 
-        for (String piece : OMISSION.split(excerpt.code())) {
+        for (String piece : OMISSION.split(excerpt.code(), -1)) {
             List<String> shown = lines(piece);
             int at = Collections.indexOfSubList(rest, shown);
             assertThat(at)
