@@ -3,6 +3,7 @@ package io.balsa.launcher;
 import io.balsa.cli.cluster.ExampleCluster;
 import io.balsa.config.NodeConfig;
 import io.balsa.http.HttpServer;
+import io.balsa.machine.HostedMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.OperatingSystem;
 import io.balsa.model.PeerAddress;
@@ -148,9 +149,10 @@ record FirstSteps(NodeConfig config, boolean keepsData, Path home, Map<String, S
         if (machine.isKeyValues()) {
             return title + " of keys and values:\n" + keyValueCommands(ofSet, http + "sets/" + set.name() + "/");
         }
-        List<String> verbs = NamedMachines.of(machine.create(set.group(0))).main() instanceof Typed typed
-                ? exampleVerbs(typed)
-                : List.of();
+        List<String> verbs = HostedMachine.as(
+                        NamedMachines.of(machine.create(set.group(0))).main(), Typed.class)
+                .map(FirstSteps::exampleVerbs)
+                .orElse(List.of());
         return title + " of " + machine.described().type() + ":\n"
                 + (verbs.isEmpty()
                         ? "  " + client + " shard list\n"

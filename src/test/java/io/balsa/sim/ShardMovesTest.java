@@ -188,6 +188,29 @@ final class ShardMovesTest {
                 || (message instanceof Hello hello && hello.sender().group().equals(MAIN));
     }
 
+    /** No plan counts on a deaf node, so this one gets the stamps of greetings, but nothing about the shards. */
+    private boolean passesWithoutNews(Object message) {
+        if (!(message instanceof Hello hello)) {
+            return false;
+        }
+        Hello bare = new Hello(
+                hello.sender(),
+                hello.bootstrap(),
+                hello.fresh(),
+                hello.address(),
+                hello.priority(),
+                hello.offer(),
+                hello.formats(),
+                Optional.empty(),
+                hello.standing(),
+                hello.stamp(),
+                Optional.empty());
+        if (!bare.equals(hello)) {
+            node.receive(bare);
+        }
+        return bare.equals(hello);
+    }
+
     /** Drains three other nodes, so that this one gets all shards. */
     private void moveAllBack() {
         operator.balance();
@@ -209,7 +232,8 @@ final class ShardMovesTest {
     @Test
     void aNodeThatStillBelievesInAnOldLayoutGetsNoVote() {
         List<Hello> old = drainUnnoticed();
-        node.drop(message -> isOfMain(message) && !old.contains(message));
+        node.drop(message -> isOfMain(message) && !old.contains(message) && !passesWithoutNews(message));
+        cluster.load(LONG_ENOUGH);
 
         moveAllBack();
         deliverLate(old);
