@@ -57,8 +57,9 @@ follow_readme() (
     "${client[@]}" put greeting hello >/dev/null
     [ "$("${client[@]}" get greeting)" = hello ] || fail "the client of $1 does not read what it has written"
     # The README's command needs three nodes at fixed ports; PrintedCommandsIT runs it. These options name the one here.
-    local options="-Draft.client.timeout=1m -Draft.client.endpoints.0=http://127.0.0.1:$http -Draft.cluster-id=$(
-        "${client[@]}" status | awk 'NR == 1 { print $2 }')" program
+    local cluster options program
+    cluster=$("${client[@]/%text/table}" status | awk 'NR == 1 { print $2 }')
+    options="-Draft.client.timeout=1m -Draft.client.endpoints=http://127.0.0.1:$http -Draft.cluster-id=$cluster"
     JAVA_TOOL_OPTIONS=$options timeout 300 sh -c "exec $(block README.md sh 3)" >orders 2>&1 &
     program=$!
     until grep -q 'key=order-1,' orders; do
