@@ -203,7 +203,7 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
         return Behaviors.setup(context -> {
             context.watchWith(request.subscriber(), Done.done());
             context.pipeToSelf(reader.whenClosed(), (done, failure) -> Done.done());
-            return Behaviors.receiveMessage(done -> Behaviors.stopped(reader::close));
+            return Behaviors.receive((own, done) -> Behaviors.stopped(reader::close));
         });
     }
 }
