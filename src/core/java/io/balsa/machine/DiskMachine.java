@@ -100,14 +100,18 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
         return running == 0 ? oldestVersion() : running;
     }
 
+    private long currentGeneration() {
+        return host.isPresent() ? host.get().generation() : 0;
+    }
+
     @Override
     public final byte[] apply(Origin origin, byte[] command) {
-        return checked(StoreCall.write(space, version(), store -> apply(origin, command, store)));
+        return checked(StoreCall.write(space, version(), currentGeneration(), store -> apply(origin, command, store)));
     }
 
     @Override
     public final byte[] query(byte[] query) {
-        return checked(StoreCall.read(space, version(), view -> query(query, view)));
+        return checked(StoreCall.read(space, version(), currentGeneration(), view -> query(query, view)));
     }
 
     /**
@@ -124,7 +128,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
         AtomicLong askedAt = new AtomicLong(-1);
         return () -> {
             boolean ready = askedAt.get() != space.changeCount()
-                    && StoreCall.read(space, version(), view -> isReady(query, view));
+                    && StoreCall.read(space, version(), currentGeneration(), view -> isReady(query, view));
             askedAt.set(ready ? -1 : space.changeCount());
             return ready;
         };
@@ -132,7 +136,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     @Override
     public final void upgrade(int version) {
-        checked(StoreCall.write(space, version, store -> {
+        checked(StoreCall.write(space, version, currentGeneration(), store -> {
             upgrade(store);
             return version;
         }));
@@ -190,7 +194,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
     /** Runs code of a typed machine that is no command, such as the handler of a timer. */
     @InternalApi
     protected final <T> T callWithOwnStore(Function<Store, T> code) {
-        return checked(StoreCall.write(space, version(), code));
+        return checked(StoreCall.write(space, version(), currentGeneration(), code));
     }
 
     /** Tells a typed machine that a snapshot has replaced its keys. */
@@ -231,15 +235,18 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
     @Override
     public final boolean mayGrow(Origin origin, byte[] command) {
         return checked(GrowthTrial.grows(
-                space, pairs -> StoreCall.write(pairs, version(), store -> applyForQuota(origin, command, store))));
+                space,
+                pairs -> StoreCall.write(
+                        pairs, version(), currentGeneration(), store -> applyForQuota(origin, command, store))));
     }
 
     @InternalApi
     @Override
     public final Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] query) {
         int version = version();
+        long generation = currentGeneration();
         Space own = space;
-        return Optional.of(all -> StoreCall.read(own.in(all), version, view -> query(query, view)));
+        return Optional.of(all -> StoreCall.read(own.in(all), version, generation, view -> query(query, view)));
     }
 
     @InternalApi

@@ -24,6 +24,9 @@ public interface Stored {
         /** Returns the machine's keys. */
         Space space();
 
+        /** Returns the generation of the applied entries. */
+        long generation();
+
         /** Returns whether the next snapshot has the files of the store. */
         boolean snapshotHasFiles();
 

@@ -18,20 +18,22 @@ import java.util.stream.StreamSupport;
 public class StoreCall implements StoreView {
     private final SortedPairs pairs;
     private final int version;
+    private final long generation;
     private final Thread thread = Thread.currentThread();
     private boolean ended;
 
     /** The keys that no stream has; null when there are none. */
     private KeyRange hidden;
 
-    private StoreCall(SortedPairs pairs, int version) {
+    private StoreCall(SortedPairs pairs, int version, long generation) {
         this.pairs = pairs;
         this.version = version;
+        this.generation = generation;
     }
 
     /** Runs code that may only read. */
-    public static <T> T read(SortedPairs pairs, int version, Function<StoreView, T> code) {
-        StoreCall call = new StoreCall(pairs, version);
+    public static <T> T read(SortedPairs pairs, int version, long generation, Function<StoreView, T> code) {
+        StoreCall call = new StoreCall(pairs, version, generation);
         try {
             return code.apply(call);
         } finally {
@@ -40,8 +42,8 @@ public class StoreCall implements StoreView {
     }
 
     /** Runs code that may write. */
-    public static <T> T write(SortedPairs.Mutable pairs, int version, Function<Store, T> code) {
-        Writing call = new Writing(pairs, version);
+    public static <T> T write(SortedPairs.Mutable pairs, int version, long generation, Function<Store, T> code) {
+        Writing call = new Writing(pairs, version, generation);
         try {
             return code.apply(call);
         } finally {
@@ -111,6 +113,11 @@ public class StoreCall implements StoreView {
         return version;
     }
 
+    @Override
+    public final long generation() {
+        return generation;
+    }
+
     private Stream<Entry> stream(KeyRange range) {
         requireRunning();
         if (hidden == null || !hidden.endsAfter(range.from()) || !range.endsAfter(hidden.from())) {
@@ -157,8 +164,8 @@ public class StoreCall implements StoreView {
     private static final class Writing extends StoreCall implements Store {
         private final SortedPairs.Mutable changed;
 
-        Writing(SortedPairs.Mutable pairs, int version) {
-            super(pairs, version);
+        Writing(SortedPairs.Mutable pairs, int version, long generation) {
+            super(pairs, version, generation);
             this.changed = pairs;
         }
 

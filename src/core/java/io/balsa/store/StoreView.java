@@ -59,4 +59,13 @@ public interface StoreView {
 
     /** Returns the version of the machine that has written these keys and values, from 1 on. */
     int version();
+
+    /**
+     * Returns the generation of the log: 0 at first, and after each restore or forced recovery the time of that in
+     * microseconds since 1970. It is the same on all replicas. A counter that continues above it never repeats a number
+     * of the lost history, unless it advances by more than a million in a second.
+     */
+    default long generation() {
+        return 0;
+    }
 }

@@ -388,7 +388,7 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
 
     /** A log that begins with this version must give one state, on nodes with and without the earlier versions. */
     private void requireSameBeginning(DiskHandlers.Predecessor before, RequestTable<StoreView> requests) {
-        boolean written = StoreCall.write(new Space(BufferedStore.onHeap(), ""), requests.version(), store -> {
+        boolean written = StoreCall.write(new Space(BufferedStore.onHeap(), ""), requests.version(), 0, store -> {
             before.migration().accept(store);
             return store.withPrefix(new byte[0]).findAny().isPresent();
         });

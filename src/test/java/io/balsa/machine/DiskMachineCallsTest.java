@@ -29,8 +29,8 @@ final class DiskMachineCallsTest {
 
     @Test
     void aStoreAndItsStreamsEndWithTheCall() {
-        Store kept = StoreCall.write(space, 1, store -> store);
-        Stream<StoreView.Entry> stream = StoreCall.read(space, 1, view -> view.withPrefix(new byte[0]));
+        Store kept = StoreCall.write(space, 1, 0, store -> store);
+        Stream<StoreView.Entry> stream = StoreCall.read(space, 1, 0, view -> view.withPrefix(new byte[0]));
 
         assertThatThrownBy(() -> kept.put(new byte[1], new byte[1])).hasMessageContaining("keep neither in a field");
         assertThatThrownBy(() -> kept.delete(new byte[1])).isInstanceOf(IllegalStateException.class);
@@ -40,7 +40,7 @@ final class DiskMachineCallsTest {
 
     @Test
     void noArrayOfTheMachineIsOneOfTheStore() {
-        List<StoreView.Entry> found = StoreCall.write(space, 1, store -> {
+        List<StoreView.Entry> found = StoreCall.write(space, 1, 0, store -> {
             byte[] both = {1};
             store.put(both, both);
             both[0] = 2;

@@ -63,6 +63,11 @@ public final class StoreRig {
     private record Host(Space space, boolean snapshotHasFiles, boolean wantsDisk, long heapLimit)
             implements Stored.Host {
         @Override
+        public long generation() {
+            return 0;
+        }
+
+        @Override
         public void moved() {}
 
         @Override

@@ -171,7 +171,7 @@ final class TableTest {
     }
 
     private static void withStore(Consumer<Store> test) {
-        StoreCall.write(new Space(BufferedStore.onHeap(), ""), 1, store -> {
+        StoreCall.write(new Space(BufferedStore.onHeap(), ""), 1, 0, store -> {
             test.accept(store);
             return true;
         });

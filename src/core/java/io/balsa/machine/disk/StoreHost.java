@@ -205,6 +205,11 @@ public final class StoreHost {
         }
 
         @Override
+        public long generation() {
+            return parts.applied().generation();
+        }
+
+        @Override
         public boolean snapshotHasFiles() {
             return withFiles;
         }
