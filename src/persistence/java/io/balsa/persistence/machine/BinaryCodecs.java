@@ -1,0 +1,202 @@
+package io.balsa.persistence.machine;
+
+import io.balsa.typed.Codec;
+import io.balsa.typed.Codecs;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Writes a record as its components in a row, so that the bytes of an event are stored as they are. Only the records of
+ * {@link Inspection} are JSON, because operators write and read them.
+ *
+ * <p>This is not Jackson's CBOR, because CBOR has several encodings of one value. Replicas compare their bytes, and an
+ * application may upgrade its Jackson on one node at a time.
+ */
+final class BinaryCodecs implements Codecs {
+    /** The first byte of each value. No JSON begins with it. */
+    private static final int FORMAT = 1;
+
+    private static final Part LONG = part(Long.class, DataOutputStream::writeLong, DataInputStream::readLong);
+    private static final Part INT = part(Integer.class, DataOutputStream::writeInt, DataInputStream::readInt);
+    private static final Part FLAG = part(Boolean.class, DataOutputStream::writeBoolean, DataInputStream::readBoolean);
+    private static final Map<Type, Part> PLAIN = Map.of(
+            long.class, LONG,
+            Long.class, LONG,
+            int.class, INT,
+            Integer.class, INT,
+            boolean.class, FLAG,
+            Boolean.class, FLAG,
+            String.class, part(String.class, DataOutputStream::writeUTF, in -> in.readUTF()),
+            byte[].class, part(byte[].class, BinaryCodecs::writeBytes, BinaryCodecs::readBytes));
+
+    private final Map<Type, Codec<?>> known = new ConcurrentHashMap<>();
+
+    private interface Writer<T> {
+        void write(DataOutputStream out, T value) throws IOException;
+    }
+
+    private interface Reader {
+        Object read(DataInputStream in) throws IOException;
+    }
+
+    /** A value or one of its components. As a codec, it is the whole value. */
+    private record Part(Writer<Object> writer, Reader reader) implements Codec<Object> {
+        @Override
+        public void write(Object value, OutputStream out) throws IOException {
+            out.write(FORMAT);
+            writer.write(new DataOutputStream(out), value);
+        }
+
+        @Override
+        public Object read(InputStream in) throws IOException {
+            if (in.read() != FORMAT) {
+                throw new IOException("only the plug-ins send this request; use ListIds or ShowEvents");
+            }
+            Object value = reader.read(new DataInputStream(in));
+            if (in.read() >= 0) {
+                throw new IOException("bytes are left after the value");
+            }
+            return value;
+        }
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the codec of a type reads values of that type
+    public <T> Codec<T> of(Type type, Use use) {
+        boolean isJson = type instanceof Class<?> plain && plain.getEnclosingClass() == Inspection.class;
+        return isJson ? Codecs.jackson().of(type, use) : (Codec<T>) known.computeIfAbsent(type, BinaryCodecs::partOf);
+    }
+
+    private static <T> Part part(Class<T> type, Writer<T> writer, Reader reader) {
+        return new Part((out, value) -> writer.write(out, type.cast(value)), reader);
+    }
+
+    private static Part partOf(Type type) {
+        if (PLAIN.containsKey(type)) {
+            return PLAIN.get(type);
+        } else if (type instanceof ParameterizedType generic && generic.getRawType() == List.class) {
+            return listOf(partOf(generic.getActualTypeArguments()[0]));
+        } else if (type instanceof ParameterizedType generic && generic.getRawType() == Optional.class) {
+            return optionalOf(partOf(generic.getActualTypeArguments()[0]));
+        } else if (type instanceof Class<?> plain && plain.isEnum()) {
+            List<?> constants = List.of(plain.getEnumConstants());
+            return new Part((out, value) -> out.write(constants.indexOf(value)), in -> constants.get(in.read()));
+        } else if (type instanceof Class<?> plain && plain.isRecord()) {
+            return recordOf(plain);
+        }
+        throw new IllegalArgumentException("the journal has no format for " + type.getTypeName());
+    }
+
+    private static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    /** Allocates only what the stream has, whatever length it claims. */
+    private static byte[] readBytes(DataInputStream in) throws IOException {
+        int length = readCount(in);
+        byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new IOException("the value ends too early");
+        }
+        return bytes;
+    }
+
+    private static int readCount(DataInputStream in) throws IOException {
+        int count = in.readInt();
+        if (count < 0) {
+            throw new IOException("a length is negative");
+        }
+        return count;
+    }
+
+    private static Part listOf(Part element) {
+        Writer<Object> writer = (out, value) -> {
+            List<?> list = (List<?>) value;
+            out.writeInt(list.size());
+            for (Object one : list) {
+                element.writer().write(out, one);
+            }
+        };
+        return new Part(writer, in -> {
+            List<Object> list = new ArrayList<>();
+            for (int left = readCount(in); left > 0; left--) {
+                list.add(element.reader().read(in));
+            }
+            return List.copyOf(list);
+        });
+    }
+
+    private static Part optionalOf(Part element) {
+        Writer<Object> writer = (out, value) -> {
+            Optional<?> optional = (Optional<?>) value;
+            out.writeBoolean(optional.isPresent());
+            if (optional.isPresent()) {
+                element.writer().write(out, optional.get());
+            }
+        };
+        return new Part(
+                writer, in -> in.readBoolean() ? Optional.of(element.reader().read(in)) : Optional.empty());
+    }
+
+    private static Part recordOf(Class<?> type) {
+        RecordComponent[] components = type.getRecordComponents();
+        List<Part> parts =
+                Stream.of(components).map(one -> partOf(one.getGenericType())).toList();
+        List<Method> accessors =
+                Stream.of(components).map(RecordComponent::getAccessor).toList();
+        Constructor<?> constructor = canonicalConstructor(type);
+        Writer<Object> writer = (out, value) -> {
+            for (int at = 0; at < parts.size(); at++) {
+                Method accessor = accessors.get(at);
+                parts.get(at).writer().write(out, reflect(() -> accessor.invoke(value)));
+            }
+        };
+        return new Part(writer, in -> {
+            Object[] values = new Object[parts.size()];
+            for (int at = 0; at < values.length; at++) {
+                values[at] = parts.get(at).reader().read(in);
+            }
+            return reflect(() -> constructor.newInstance(values));
+        });
+    }
+
+    private static Constructor<?> canonicalConstructor(Class<?> type) {
+        try {
+            return type.getDeclaredConstructor(Stream.of(type.getRecordComponents())
+                    .map(RecordComponent::getType)
+                    .toArray(Class<?>[]::new));
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("a record has its constructor", e);
+        }
+    }
+
+    private interface Reflection {
+        Object call() throws ReflectiveOperationException;
+    }
+
+    private static Object reflect(Reflection code) throws IOException {
+        try {
+            return code.call();
+        } catch (InvocationTargetException refused) {
+            throw new IOException(refused.getCause().getMessage(), refused.getCause());
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the records of the journal are in this package", e);
+        }
+    }
+}

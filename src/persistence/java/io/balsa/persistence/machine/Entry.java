@@ -1,0 +1,55 @@
+package io.balsa.persistence.machine;
+
+import io.balsa.InternalApi;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An event, or one revision of a durable state.
+ *
+ * @param sequenceNr of an event; the revision of a state
+ * @param timestamp by the writer's clock, in milliseconds since 1970
+ * @param writer identifies one incarnation of a persistent actor
+ * @param manifest that of the event adapter
+ * @param value empty for a state that was deleted
+ */
+@InternalApi
+public record Entry(
+        String persistenceId,
+        long sequenceNr,
+        long timestamp,
+        String writer,
+        String manifest,
+        List<String> tags,
+        Optional<Payload> value,
+        Optional<Payload> metadata) {
+    /** Pekko's number of slices. */
+    public static final int SLICES = 1024;
+
+    private static final int FIXED_BYTES = 48;
+
+    /** Returns the part of the persistence id before its first bar, as Pekko does; empty if there is no bar. */
+    public String entityType() {
+        return persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|')));
+    }
+
+    /** Returns the slice of the persistence id, as Pekko computes it. */
+    public int slice() {
+        return Math.abs(persistenceId.hashCode() % SLICES);
+    }
+
+    /** Estimates the encoded size in bytes. The true size is less than four times as much. */
+    public int size() {
+        int size = FIXED_BYTES + persistenceId.length() + writer.length() + manifest.length();
+        for (String tag : tags) {
+            size += 2 + tag.length();
+        }
+        return size
+                + value.map(Payload::size).orElse(0)
+                + metadata.map(Payload::size).orElse(0);
+    }
+
+    Entry with(long number, List<String> newTags) {
+        return new Entry(persistenceId, number, timestamp, writer, manifest, newTags, value, metadata);
+    }
+}

@@ -1,0 +1,51 @@
+package io.balsa.persistence.machine;
+
+import io.balsa.InternalApi;
+import io.balsa.typed.Command;
+import io.balsa.typed.Query;
+import java.util.Optional;
+
+/** The commands and queries for the snapshots of entities, and their replies. */
+@InternalApi
+public final class SnapshotRequests {
+    /** The upload of a first part. The reply has the number for the other parts. */
+    public static final long NEW_UPLOAD = 0;
+
+    private SnapshotRequests() {}
+
+    /** All of a snapshot but its bytes. */
+    public record Header(
+            String persistenceId,
+            long sequenceNr,
+            long timestamp,
+            int serializer,
+            String manifest,
+            Optional<Payload> metadata) {}
+
+    /** Selects snapshots of one entity. All limits are inclusive. */
+    public record Criteria(String persistenceId, long minNumber, long maxNumber, long minTime, long maxTime) {}
+
+    /** Adds a part that is not the last. The reply is the number of the upload; empty if that has expired. */
+    public record AddPart(long upload, byte[] bytes) implements Command<Optional<Long>> {}
+
+    /**
+     * Adds the last part, and makes the snapshot visible in place of one with the same sequence number. The reply is
+     * that of {@link AddPart}.
+     */
+    public record SaveSnapshot(Header header, AddPart last) implements Command<Optional<Long>> {}
+
+    /** Deletes the first of the selected snapshots. The reply selects the rest; empty if there is none. */
+    public record DeleteSnapshots(Criteria criteria) implements Command<Optional<Criteria>> {}
+
+    /** Asks for the selected snapshot with the highest sequence number. */
+    public record FindSnapshot(Criteria criteria) implements Query<Optional<Found>> {}
+
+    /** A visible snapshot, and where its parts are. */
+    public record Saved(Header header, long upload, int parts) {}
+
+    /** A snapshot with its first part, which is all of most snapshots. */
+    public record Found(Saved saved, byte[] firstPart) {}
+
+    /** Asks for a part, counted from 0. The answer is empty if the snapshot has been deleted. */
+    public record ReadPart(long upload, int number) implements Query<Optional<byte[]>> {}
+}
