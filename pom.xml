@@ -31,6 +31,8 @@
     <module>src/server</module>
     <module>src/pekko</module>
     <module>src/pekko/scala3</module>
+    <module>src/persistence</module>
+    <module>src/persistence/scala3</module>
     <module>src/spring</module>
     <module>src/spring/client</module>
     <module>src/testkit</module>
@@ -57,9 +59,12 @@
     <pekko.version>1.7.1</pekko.version>
     <!-- Pekko's BOM and test kit of 1.7.1 do not resolve everywhere. So the artifacts are listed one by one below. -->
     <pekko-testkit.version>1.7.0</pekko-testkit.version>
+    <!-- Nor do its queries and its typed module of persistence. Pekko refuses mixed versions; see src/persistence/pom.xml. -->
+    <pekko-persistence.version>1.7.0</pekko-persistence.version>
     <!-- The newest Pekko whose artifacts for Scala 3 all resolve everywhere. -->
     <pekko-scala3.version>1.1.3</pekko-scala3.version>
     <pekko-http.version>1.4.2</pekko-http.version>
+    <pekko-projection.version>1.0.0</pekko-projection.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.9</config.version>
     <!-- For the distribution and the tests. A program that embeds a node gets the Jackson of its Pekko. -->

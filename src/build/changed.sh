@@ -1,7 +1,7 @@
 # Sourced by bin/test.sh in the root of the tree. Compiles the sources that are newer than Maven's classes into
 # target/changed, and sets classes and distribution. Maven's classes stay as they are, so its next build misses no change.
 # shellcheck shell=sh disable=SC2034,SC2044,SC2046,SC2086,SC2154,SC3013
-modules='server core pekko rocksdb testkit'
+modules='server core pekko persistence rocksdb testkit'
 sources="src/client/java $(printf 'src/%s/java ' $modules) src/test/java"
 changed=$home/target/changed
 libraries=target/tests/libraries
@@ -67,13 +67,13 @@ callers() {
 
 # Gives the tests a copy of the distribution with the changed classes, resources, scripts and settings.
 update_distribution() {
-    shipped='bin conf src/client src/core src/pekko src/rocksdb src/server'
+    shipped='bin conf src/client src/core src/pekko src/persistence src/rocksdb src/server'
     [ -n "$(find $shipped -type f -newer "$distribution.tar.gz")" ] || return 0
     copy=$changed/balsa-$balsa_version
     mkdir -p "$copy/lib"
     cp -R bin conf "$copy"
     cp "$distribution"/lib/*.jar "$copy/lib"
-    for module in core pekko rocksdb server; do
+    for module in core pekko persistence rocksdb server; do
         artifact=balsa-$module
         "${java%java}jar" -J-XX:TieredStopAtLevel=1 -u0f "$copy/lib/${artifact%-server}-$balsa_version.jar" \
             -C "$changed/classes" . -C src/$module/resources .

@@ -16,7 +16,7 @@ fail() {
 is_built() {
     [ -f "$distribution.tar.gz" ] && [ -d "$distribution/lib" ] &&
         [ -z "$(find "$home/pom.xml" "$home/src/bom" "$home/src/client" "$home/src/core" "$home/src/rocksdb" \
-            "$home/src/server" "$home/src/pekko" "$home/src/testkit" -newer "$distribution.tar.gz" | head -n 1)" ]
+            "$home/src/server" "$home/src/pekko" "$home/src/persistence" "$home/src/testkit" -newer "$distribution.tar.gz" | head -n 1)" ]
 }
 
 # Scripts that start at the same time must not build at the same time. The link is a lock, and names its owner.

@@ -52,6 +52,19 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- For the distribution too. Its state machine needs nothing of Pekko Persistence. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-persistence</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- These two are only built first, for the Maven repository in the distribution. -->
     <dependency>
       <groupId>io.balsa</groupId>
@@ -250,11 +263,11 @@
                     <delete dir="${group}"/>
                     <copy file="${root}/pom.xml" tofile="${group}/balsa-parent/${project.version}/balsa-parent-${project.version}.pom"/>
                     <copy todir="${group}">
-                      <fileset dir="${root}/src" includes="bom/pom.xml client/pom.xml core/pom.xml pekko/pom.xml rocksdb/pom.xml testkit/pom.xml"/>
+                      <fileset dir="${root}/src" includes="bom/pom.xml client/pom.xml core/pom.xml pekko/pom.xml persistence/pom.xml rocksdb/pom.xml testkit/pom.xml"/>
                       <regexpmapper from="^(\w+)/" to="balsa-\1/${project.version}/balsa-\1-${project.version}.pom" handledirsep="true"/>
                     </copy>
                     <copy todir="${group}">
-                      <fileset dir="${build.folder}" includes="client/*.jar core/*.jar pekko/*.jar rocksdb/*.jar testkit/*.jar"/>
+                      <fileset dir="${build.folder}" includes="client/*.jar core/*.jar pekko/*.jar persistence/*.jar rocksdb/*.jar testkit/*.jar"/>
                       <regexpmapper from="^(\w+)/(balsa-\1-\Q${project.version}\E\.jar)$" to="balsa-\1/${project.version}/\2" handledirsep="true"/>
                     </copy>
                   </target>

@@ -74,6 +74,17 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>balsa-persistence</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>balsa-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>
@@ -160,6 +171,67 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- The callers of balsa-persistence. They run on the newer Pekko of the other tests; see resources/reference.conf. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-query_${scala.binary.version}</artifactId>
+      <version>${pekko-persistence.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId>
+      <version>${pekko-persistence.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
+      <version>${pekko-projection.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId>
+      <version>${pekko-projection.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
+      <version>${pekko-projection.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -432,6 +504,7 @@
                         <classfiles>
                           <fileset dir="${build.folder}/core/classes"/>
                           <fileset dir="${build.folder}/rocksdb/classes"/>
+                          <fileset dir="${build.folder}/persistence/classes"/>
                           <fileset dir="${build.folder}/server/classes"/>
                           <fileset dir="${build.folder}/pekko/classes"/>
                         </classfiles>
@@ -441,6 +514,7 @@
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/rocksdb/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/server/java"/>
                           <fileset dir="${maven.multiModuleProjectDirectory}/src/pekko/java"/>
+                          <fileset dir="${maven.multiModuleProjectDirectory}/src/persistence/java"/>
                         </sourcefiles>
                       </structure>
                       <html destdir="${project.build.directory}/coverage"/>

@@ -1,0 +1,100 @@
+package io.balsa.persistence;
+
+import io.balsa.persistence.Pages.Mode;
+import io.balsa.persistence.machine.Entry;
+import io.balsa.persistence.machine.HistoryRequests.Kind;
+import io.balsa.persistence.machine.HistoryRequests.Stored;
+import java.time.Instant;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.journal.EventAdapters;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Puts stored events into Pekko's envelopes. An event adapter may make several of one, which share its offset. */
+final class EventQueries {
+    private final ActorSystem system;
+    private final Pages pages;
+    private final Payloads payloads;
+    private final EventAdapters adapters;
+
+    EventQueries(ActorSystem system, EventAdapters adapters) {
+        this.system = system;
+        this.pages = new Pages(system, Kind.EVENTS);
+        this.payloads = new Payloads(system);
+        this.adapters = adapters;
+    }
+
+    Source<String, NotUsed> ids(Mode mode) {
+        return pages.ids(mode);
+    }
+
+    Source<EventEnvelope, NotUsed> ofEntity(String persistenceId, long from, long to, Mode mode) {
+        return pages.ofEntity(persistenceId, from, to, mode).mapConcat(this::envelopes);
+    }
+
+    Source<EventEnvelope, NotUsed> withTag(String tag, Offset offset, Mode mode) {
+        return pages.withTag(tag, offset, mode).mapConcat(this::envelopes);
+    }
+
+    <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> inSlices(
+            String entityType, int minSlice, int maxSlice, Offset offset, Mode mode) {
+        return pages.inSlices(entityType, minSlice, maxSlice, offset, mode).mapConcat(this::typedEnvelopes);
+    }
+
+    CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequenceNr) {
+        return pages.ofEntity(persistenceId, sequenceNr, sequenceNr, Mode.CURRENT)
+                .map(stored -> Instant.ofEpochMilli(stored.entry().timestamp()))
+                .runWith(Sink.headOption(), system);
+    }
+
+    <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> load(
+            String persistenceId, long sequenceNr) {
+        return pages.ofEntity(persistenceId, sequenceNr, sequenceNr, Mode.CURRENT)
+                .mapConcat(this::<E>typedEnvelopes)
+                .runWith(Sink.headOption(), system)
+                .thenApply(found -> found.orElseThrow(() ->
+                        new NoSuchElementException("the journal has no event " + sequenceNr + " of " + persistenceId)));
+    }
+
+    private List<EventEnvelope> envelopes(Stored stored) {
+        Entry entry = stored.entry();
+        Object value = payloads.read(entry.value().orElseThrow());
+        Option<Object> metadata = payloads.readMetadata(entry.metadata());
+        List<Object> events = CollectionConverters.asJava(adapters.get(value.getClass())
+                .fromJournal(value, entry.manifest())
+                .events());
+        return events.stream()
+                .map(event -> new EventEnvelope(
+                        Offset.sequence(stored.offset()),
+                        entry.persistenceId(),
+                        entry.sequenceNr(),
+                        event,
+                        entry.timestamp(),
+                        metadata))
+                .toList();
+    }
+
+    @SuppressWarnings("unchecked") // in Pekko's interface, the caller chooses the type
+    private <E> List<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> typedEnvelopes(Stored stored) {
+        return envelopes(stored).stream()
+                .map(plain -> new org.apache.pekko.persistence.query.typed.EventEnvelope<E>(
+                        plain.offset(),
+                        plain.persistenceId(),
+                        plain.sequenceNr(),
+                        Option.apply((E) plain.event()),
+                        plain.timestamp(),
+                        plain.eventMetadata(),
+                        stored.entry().entityType(),
+                        stored.entry().slice()))
+                .toList();
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.persistence;
+
+import io.balsa.InternalApi;
+import io.balsa.client.Connection;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.UnavailableException;
+import io.balsa.pekko.Balsa;
+import io.balsa.persistence.machine.JournalMachine;
+import io.balsa.typed.Command;
+import io.balsa.typed.Query;
+import io.balsa.typed.TypedClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionIdProvider;
+
+/**
+ * The way from the plug-ins of one actor system to the state machine: through the extension {@link Balsa}, or through a
+ * {@link SingleNode}. No request throws. Their stages complete on Balsa's thread for callbacks, where no serializer may
+ * run.
+ */
+@InternalApi
+public final class JournalClient implements Extension {
+    private static final Id ID = new Id();
+
+    /** The most bytes that a command takes if it could be split, so that other commands need not wait long. */
+    private static final int LARGEST_BATCH = 256 * 1024;
+
+    private final Optional<SingleNode> single;
+    private final Connection connection;
+    private final TypedClient machine;
+    private final int batchBytes;
+
+    /** For {@code pekko.extensions}. */
+    public static final class Id extends AbstractExtensionId<JournalClient> implements ExtensionIdProvider {
+        @Override
+        public Id lookup() {
+            return ID;
+        }
+
+        @Override
+        public JournalClient createExtension(ExtendedActorSystem system) {
+            return new JournalClient(system);
+        }
+    }
+
+    private JournalClient(ExtendedActorSystem system) {
+        single = SingleNode.namesACluster(system.settings().config())
+                ? Optional.empty()
+                : Optional.of(new SingleNode(system));
+        connection = single.isPresent()
+                ? single.get().node().connection()
+                : Balsa.get(system).connection();
+        machine = TypedClient.of(connection.machine(JournalMachine.NAME), JournalMachine.CODECS);
+        batchBytes = (int) Math.min(LARGEST_BATCH, system.settings().config().getBytes("raft.max-command-size") / 4);
+    }
+
+    static JournalClient of(ClassicActorSystemProvider system) {
+        return ID.get(system);
+    }
+
+    /** Returns the size of a batch of events, or of a part of a snapshot, which certainly fits into a command. */
+    int batchBytes() {
+        return batchBytes;
+    }
+
+    <R> CompletionStage<R> submit(Command<R> command) {
+        return request(() -> machine.submit(command));
+    }
+
+    <R> CompletionStage<R> read(Query<R> query) {
+        return request(() -> machine.read(query));
+    }
+
+    <R> CompletionStage<R> await(Query<R> query, Duration wait) {
+        return request(() -> machine.await(query, wait));
+    }
+
+    private <R> CompletionStage<R> request(Supplier<CompletionStage<R>> send) {
+        try {
+            single.ifPresent(SingleNode::requireOnlyMember);
+            return send.get();
+        } catch (IllegalArgumentException | IllegalStateException unsent) {
+            return CompletableFuture.failedFuture(unsent);
+        }
+    }
+
+    /** Returns whether a query has failed for an outage, so that a later one may succeed. */
+    boolean isOutage(Throwable failure) {
+        Throwable cause = Stages.causeOf(failure);
+        return (cause instanceof UnavailableException || cause instanceof OutcomeUnknownException)
+                && !connection.isClosed();
+    }
+}

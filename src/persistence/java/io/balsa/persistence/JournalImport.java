@@ -1,0 +1,137 @@
+package io.balsa.persistence;
+
+import io.balsa.persistence.machine.HistoryRequests.Ids;
+import io.balsa.persistence.machine.HistoryRequests.ReadIds;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.journal.EventAdapter;
+import org.apache.pekko.persistence.journal.EventAdapters;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
+import org.apache.pekko.persistence.query.javadsl.ReadJournal;
+import org.apache.pekko.stream.javadsl.Source;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.OptionConverters;
+
+/** Copies another journal into Balsa through Pekko's queries. No entity may run meanwhile, on either journal. */
+public final class JournalImport {
+    static final String JOURNAL = "pekko.persistence.balsa.journal";
+
+    private static final int ENTITIES_AT_ONCE = 16;
+
+    private final ActorSystem system;
+    private final Events events;
+    private final Snapshots snapshots;
+    private final EventAdapters adapters;
+    private final Function<EventEnvelope, Set<String>> tagger;
+
+    private JournalImport(ActorSystem system, Function<EventEnvelope, Set<String>> tagger) {
+        this.system = system;
+        this.events = new Events(system);
+        this.snapshots = new Snapshots(system);
+        this.adapters = Persistence.get(system).adaptersFor(JOURNAL);
+        this.tagger = tagger;
+    }
+
+    /**
+     * Copies the events of each entity with their sequence numbers, timestamps and metadata, and its newest snapshot.
+     * The events pass through the event adapters of both journals. The order of each entity's events is kept, but not
+     * the order between entities. After a failure, call it again: it continues where it has stopped.
+     *
+     * @param readJournal the id of the other read journal, such as {@code "jdbc-read-journal"}
+     * @param snapshotStore the id of the other snapshot store; {@code "pekko.persistence.no-snapshot-store"} for none
+     * @param tagger returns the tags of an event, which Pekko's queries do not tell
+     * @return the offset of the last copied event, from which a projection that had caught up continues
+     * @throws IllegalArgumentException when the other journal lacks the current queries of ids and of events by id
+     */
+    public static CompletionStage<Offset> run(
+            ClassicActorSystemProvider system,
+            String readJournal,
+            String snapshotStore,
+            Function<EventEnvelope, Set<String>> tagger) {
+        ReadJournal other = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, readJournal);
+        if (!(other instanceof CurrentPersistenceIdsQuery ids
+                && other instanceof CurrentEventsByPersistenceIdQuery from)) {
+            throw new IllegalArgumentException(readJournal + " cannot be imported: name a read journal that has"
+                    + " currentPersistenceIds and currentEventsByPersistenceId");
+        }
+        JournalImport copy = new JournalImport(system.classicSystem(), tagger);
+        return ids.currentPersistenceIds()
+                .mapAsyncUnordered(ENTITIES_AT_ONCE, id -> copy.copyEvents(from, id)
+                        .thenCompose(done -> copy.copySnapshot(snapshotStore, id)))
+                .run(system)
+                .thenCompose(done -> JournalClient.of(system).read(new ReadIds(0, 0)))
+                .thenApply(Ids::newest)
+                .thenApply(Offset::sequence);
+    }
+
+    private CompletionStage<Done> copyEvents(CurrentEventsByPersistenceIdQuery from, String persistenceId) {
+        long batchBytes = JournalClient.of(system).batchBytes();
+        return events.highest(persistenceId).thenCompose(highest -> unsplit(
+                        from.currentEventsByPersistenceId(persistenceId, highest + 1, Long.MAX_VALUE))
+                .map(envelope -> events.entryOf(eventOf(envelope)))
+                .groupedWeightedWithin(batchBytes, entry -> (long) entry.size(), Duration.ofSeconds(1))
+                .mapAsync(1, batch -> events.append(batch).thenApply(stored -> Done.done()))
+                .run(system));
+    }
+
+    /** Fails before the first of two events with one number, because a second attempt would skip the other. */
+    private static Source<EventEnvelope, NotUsed> unsplit(Source<EventEnvelope, NotUsed> events) {
+        return events.map(Optional::of)
+                .concat(Source.single(Optional.<EventEnvelope>empty()))
+                .sliding(2, 1)
+                .filter(pair -> pair.size() == 2)
+                .map(pair -> {
+                    EventEnvelope event = pair.get(0).orElseThrow();
+                    if (pair.get(1).map(EventEnvelope::sequenceNr).equals(Optional.of(event.sequenceNr()))) {
+                        throw new IllegalStateException("an event adapter splits event " + event.sequenceNr() + " of "
+                                + event.persistenceId() + ": remove it from the other journal for the import");
+                    }
+                    return event;
+                });
+    }
+
+    private PersistentRepr eventOf(EventEnvelope envelope) {
+        EventAdapter adapter = adapters.get(envelope.event().getClass());
+        Object adapted = adapter.toJournal(envelope.event());
+        Set<String> tags = new HashSet<>(tagger.apply(envelope));
+        if (adapted instanceof Tagged tagged) {
+            tags.addAll(CollectionConverters.asJava(tagged.tags()));
+            adapted = tagged.payload();
+        }
+        PersistentRepr event = PersistentRepr.apply(
+                        new Tagged(adapted, tags),
+                        envelope.sequenceNr(),
+                        envelope.persistenceId(),
+                        adapter.manifest(envelope.event()),
+                        false,
+                        null,
+                        "import")
+                .withTimestamp(envelope.timestamp());
+        return OptionConverters.toJava(envelope.eventMetadata())
+                .map(event::withMetadata)
+                .orElse(event);
+    }
+
+    private CompletionStage<Done> copySnapshot(String snapshotStore, String persistenceId) {
+        return NewestSnapshot.load(system, snapshotStore, persistenceId)
+                .thenCompose(newest -> newest.map(offer -> snapshots.save(offer.metadata(), offer.snapshot()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)))
+                .thenApply(saved -> Done.done());
+    }
+}

@@ -1,0 +1,165 @@
+package io.balsa.persistence;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.Raft;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.NamedMachines;
+import io.balsa.persistence.machine.JournalMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.cluster.Cluster;
+
+/**
+ * The node of an application that names no cluster. Two instances of such an application would each have their own
+ * journal, and run the same entities unnoticed. So it does not start where a cluster seems to be meant, and it serves
+ * no Pekko Cluster of several members.
+ */
+final class SingleNode {
+    private static final String NAME = "local";
+    private static final String HOST = "127.0.0.1";
+    private static final String NEXT_STEP = "set raft.cluster-id with raft.peers or raft.discovery";
+
+    /** An application with any of these settings means a cluster. The extension says what else that needs. */
+    private static final List<String> OF_A_CLUSTER = Stream.of(
+                    "cluster-id node-id peers join discovery.address tls.enabled client.endpoints client.token client.token-file"
+                            .split(" ", -1))
+            .map(key -> "raft." + key)
+            .toList();
+
+    private static final Set<Object> UNSET = Set.of("", "off", false, List.of(), Map.of());
+
+    /** Places where a list of peers has no effect. */
+    private static final List<String> MISPLACED = List.of(
+            "peers", "Raft", "balsa.peers", "pekko.raft", "pekko.persistence.raft", "pekko.persistence.balsa.peers");
+
+    /** Variables of Balsa's scripts, and of platforms that may run several instances, if only during an update. */
+    private static final List<String> VARIABLES = List.of(
+            "RAFT_CLUSTER_ID",
+            "RAFT_NODE_ID",
+            "RAFT_DISCOVERY_ADDRESS",
+            "RAFT_CLIENT_ENDPOINTS",
+            "KUBERNETES_SERVICE_HOST",
+            "ECS_CONTAINER_METADATA_URI_V4",
+            "AWS_LAMBDA_FUNCTION_NAME",
+            "K_SERVICE",
+            "CLOUD_RUN_JOB",
+            "GAE_INSTANCE",
+            "CONTAINER_APP_NAME",
+            "WEBSITE_INSTANCE_ID",
+            "FLY_MACHINE_ID",
+            "NOMAD_ALLOC_ID",
+            "VCAP_APPLICATION",
+            "DYNO");
+
+    private final ActorSystem system;
+    private final boolean isInPekkoCluster;
+    private final Raft node;
+
+    private enum ShutdownReason implements CoordinatedShutdown.Reason {
+        JOURNAL_FAILED
+    }
+
+    /** Starts the node, which stops after the actor system. */
+    SingleNode(ActorSystem system) {
+        Config config = system.settings().config();
+        requireAlone(config, System.getenv());
+        String address = HOST + ":" + freePort();
+        this.system = system;
+        this.isInPekkoCluster = config.getString("pekko.actor.provider").contains("cluster");
+        this.node = Raft.start(
+                settings(config, address),
+                NamedMachines.of(new KeyValueMachine()).with(JournalMachine.NAME, new JournalMachine()));
+        system.registerOnTermination((Runnable) node::close);
+        node.whenStopped().thenAccept(this::onStopped);
+        Path folder = Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
+        system.log()
+                .warning(
+                        "Balsa keeps the journal on a single node in {}, at {}. It is not replicated, and no other"
+                                + " instance sees it. For a cluster, {}",
+                        folder,
+                        address,
+                        NEXT_STEP);
+    }
+
+    static boolean namesACluster(Config config) {
+        return OF_A_CLUSTER.stream()
+                .anyMatch(key -> config.hasPath(key)
+                        && !UNSET.contains(config.getValue(key).unwrapped()));
+    }
+
+    /** @throws IllegalStateException when the application seems to be one of several instances */
+    static void requireAlone(Config config, Map<String, String> environment) {
+        Optional<String> sign = Stream.concat(
+                        MISPLACED.stream()
+                                .filter(config::hasPath)
+                                .map(key -> "it sets " + key + ", which Balsa ignores"),
+                        VARIABLES.stream()
+                                .filter(environment::containsKey)
+                                .map(name -> "the environment variable " + name + " is set"))
+                .findFirst();
+        if (sign.isPresent() && !config.getBoolean("raft.development")) {
+            throw new IllegalStateException("The application names no Balsa cluster, but seems to be meant for one: "
+                    + sign.get() + ". Each instance would have its own journal. In its configuration, " + NEXT_STEP
+                    + "; or set raft.development = on for a single instance");
+        }
+    }
+
+    private static Config settings(Config application, String address) {
+        Map<String, String> own = Map.of(
+                "raft.cluster-id",
+                NAME,
+                "raft.node-id",
+                NAME,
+                "raft.peers." + NAME,
+                address,
+                "raft.membership.listen-before-founding",
+                "off",
+                "raft.warmup",
+                "off",
+                "pekko.jvm-shutdown-hooks",
+                "off",
+                "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook",
+                "off");
+        return ConfigFactory.parseMap(own, "the single node of the journal")
+                .withFallback(application.withOnlyPath("raft"))
+                .withFallback(application.getConfig("raft.extension").withOnlyPath("pekko"));
+    }
+
+    private static int freePort() {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+            return socket.getLocalPort();
+        } catch (IOException none) {
+            throw new UncheckedIOException("no port of " + HOST + " is free for the node of the journal", none);
+        }
+    }
+
+    private void onStopped(boolean wasClosed) {
+        if (!wasClosed) {
+            system.log().error("The node of the journal has failed, so the application shuts down");
+            CoordinatedShutdown.get(system).runAll(ShutdownReason.JOURNAL_FAILED);
+        }
+    }
+
+    Raft node() {
+        return node;
+    }
+
+    /** @throws IllegalStateException while the Pekko Cluster has other members, which have other journals */
+    void requireOnlyMember() {
+        if (isInPekkoCluster && Cluster.get(system).state().members().size() > 1) {
+            throw new IllegalStateException("this Pekko Cluster has several members, but the journal is on a single"
+                    + " node that only this member sees; on all members, " + NEXT_STEP);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.balsa.persistence;
+
+import io.balsa.persistence.machine.Payload;
+import io.balsa.persistence.machine.SnapshotRequests;
+import io.balsa.persistence.machine.SnapshotRequests.AddPart;
+import io.balsa.persistence.machine.SnapshotRequests.Criteria;
+import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
+import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
+import io.balsa.persistence.machine.SnapshotRequests.Found;
+import io.balsa.persistence.machine.SnapshotRequests.Header;
+import io.balsa.persistence.machine.SnapshotRequests.ReadPart;
+import io.balsa.persistence.machine.SnapshotRequests.SaveSnapshot;
+import io.balsa.persistence.machine.SnapshotRequests.Saved;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.persistence.SnapshotMetadata;
+
+/** Saves, loads and deletes the snapshots of entities, one part at a time. */
+final class Snapshots {
+    private final JournalClient client;
+    private final Payloads payloads;
+    private final Executor dispatcher;
+    private final Turns turns = new Turns();
+
+    Snapshots(ActorSystem system) {
+        this.client = JournalClient.of(system);
+        this.payloads = new Payloads(system);
+        this.dispatcher = system.dispatcher();
+    }
+
+    /** Serializes the snapshot on this thread, and throws if that fails. */
+    CompletionStage<Void> save(SnapshotMetadata metadata, Object snapshot) {
+        Payload payload = payloads.write(snapshot);
+        Header header = new Header(
+                metadata.persistenceId(),
+                metadata.sequenceNr(),
+                metadata.timestamp(),
+                payload.serializer(),
+                payload.manifest(),
+                payloads.writeMetadata(metadata.metadata()));
+        return turns.take(
+                header.persistenceId(), () -> upload(header, payload.bytes(), 0, SnapshotRequests.NEW_UPLOAD));
+    }
+
+    private CompletionStage<Void> upload(Header header, byte[] bytes, int from, long upload) {
+        int to = from + Math.min(bytes.length - from, client.batchBytes());
+        AddPart part = new AddPart(upload, Arrays.copyOfRange(bytes, from, to));
+        boolean isLast = to == bytes.length;
+        return client.submit(isLast ? new SaveSnapshot(header, part) : part)
+                .thenApply(number -> number.orElseThrow(() -> failure(header, "took too long to send; save it again")))
+                .thenCompose(
+                        number -> isLast ? CompletableFuture.completedFuture(null) : upload(header, bytes, to, number));
+    }
+
+    CompletionStage<Optional<SelectedSnapshot>> load(Criteria criteria) {
+        return turns.take(criteria.persistenceId(), () -> client.read(new FindSnapshot(criteria))
+                .thenCompose(found -> found.map(this::download).orElseGet(Snapshots::none)));
+    }
+
+    private static CompletionStage<Optional<SelectedSnapshot>> none() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    private CompletionStage<Optional<SelectedSnapshot>> download(Found found) {
+        Saved saved = found.saved();
+        List<byte[]> parts = new ArrayList<>(List.of(found.firstPart()));
+        CompletionStage<?> read = CompletableFuture.completedFuture(null);
+        for (int number = 1; number < saved.parts(); number++) {
+            ReadPart next = new ReadPart(saved.upload(), number);
+            read = read.thenCompose(before -> client.read(next))
+                    .thenAccept(part -> parts.add(part.orElseThrow(
+                            () -> failure(saved.header(), "was deleted while it was read; recover again"))));
+        }
+        return read.thenApplyAsync(all -> Optional.of(snapshotOf(saved.header(), parts)), dispatcher);
+    }
+
+    private SelectedSnapshot snapshotOf(Header header, List<byte[]> parts) {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
+        parts.forEach(bytes::put);
+        return new SelectedSnapshot(
+                new SnapshotMetadata(
+                        header.persistenceId(),
+                        header.sequenceNr(),
+                        header.timestamp(),
+                        payloads.readMetadata(header.metadata())),
+                payloads.read(new Payload(header.serializer(), header.manifest(), bytes.array())));
+    }
+
+    CompletionStage<Void> delete(Criteria criteria) {
+        return turns.take(criteria.persistenceId(), () -> deleteInSteps(criteria));
+    }
+
+    private CompletionStage<Void> deleteInSteps(Criteria criteria) {
+        return client.submit(new DeleteSnapshots(criteria)).thenCompose(rest -> rest.map(this::deleteInSteps)
+                .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+
+    private static IllegalStateException failure(Header header, String problem) {
+        return new IllegalStateException(
+                "snapshot " + header.sequenceNr() + " of " + header.persistenceId() + " " + problem);
+    }
+}
