@@ -18,6 +18,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.reflect.ClassTag;
 
 /** Puts stored events into Pekko's envelopes. An event adapter may make several of one, which share its offset. */
 final class EventQueries {
@@ -83,14 +84,14 @@ final class EventQueries {
                 .toList();
     }
 
-    @SuppressWarnings("unchecked") // in Pekko's interface, the caller chooses the type
+    /** In Pekko's interface, the caller chooses the type of the events, and nothing checks it. */
     private <E> List<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> typedEnvelopes(Stored stored) {
         return envelopes(stored).stream()
                 .map(plain -> new org.apache.pekko.persistence.query.typed.EventEnvelope<E>(
                         plain.offset(),
                         plain.persistenceId(),
                         plain.sequenceNr(),
-                        Option.apply((E) plain.event()),
+                        ClassTag.<E>apply(Object.class).unapply(plain.event()),
                         plain.timestamp(),
                         plain.eventMetadata(),
                         stored.entry().entityType(),

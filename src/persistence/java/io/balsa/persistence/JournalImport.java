@@ -57,7 +57,7 @@ public final class JournalImport {
      * @param snapshotStore the id of the other snapshot store; {@code "pekko.persistence.no-snapshot-store"} for none
      * @param tagger returns the tags of an event, which Pekko's queries do not tell
      * @return the offset of the last copied event, from which a projection that had caught up continues
-     * @throws IllegalArgumentException when the other journal lacks the current queries of ids and of events by id
+     * @throws IllegalArgumentException when a plug-in is unknown, or lacks the current queries of ids and by id
      */
     public static CompletionStage<Offset> run(
             ClassicActorSystemProvider system,
@@ -69,6 +69,10 @@ public final class JournalImport {
                 && other instanceof CurrentEventsByPersistenceIdQuery from)) {
             throw new IllegalArgumentException(readJournal + " cannot be imported: name a read journal that has"
                     + " currentPersistenceIds and currentEventsByPersistenceId");
+        }
+        if (!system.classicSystem().settings().config().hasPath(snapshotStore + ".class")) {
+            throw new IllegalArgumentException("the configuration has no snapshot store " + snapshotStore
+                    + ": name the other one, or pekko.persistence.no-snapshot-store");
         }
         JournalImport copy = new JournalImport(system.classicSystem(), tagger);
         return ids.currentPersistenceIds()

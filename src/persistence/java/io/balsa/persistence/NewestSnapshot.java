@@ -1,10 +1,12 @@
 package io.balsa.persistence;
 
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Recovery;
@@ -29,7 +31,10 @@ final class NewestSnapshot extends AbstractPersistentActor {
 
     static CompletionStage<Optional<SnapshotOffer>> load(ActorSystem system, String store, String persistenceId) {
         CompletableFuture<Optional<SnapshotOffer>> result = new CompletableFuture<>();
-        ActorRef actor = system.actorOf(Props.create(NewestSnapshot.class, store, persistenceId, result));
+        ActorRef actor = ((ExtendedActorSystem) system)
+                .systemActorOf(
+                        Props.create(NewestSnapshot.class, store, persistenceId, result),
+                        "balsa-import-" + UUID.randomUUID());
         return Source.completionStage(result)
                 .watch(actor)
                 .runWith(Sink.head(), system)

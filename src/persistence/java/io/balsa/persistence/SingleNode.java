@@ -31,11 +31,16 @@ final class SingleNode {
     private static final String NEXT_STEP = "set raft.cluster-id with raft.peers or raft.discovery";
 
     /** An application with any of these settings means a cluster. The extension says what else that needs. */
-    private static final List<String> OF_A_CLUSTER = Stream.of(
-                    "cluster-id node-id peers join discovery.address tls.enabled client.endpoints client.token client.token-file"
-                            .split(" ", -1))
-            .map(key -> "raft." + key)
-            .toList();
+    private static final List<String> OF_A_CLUSTER = List.of(
+            "raft.cluster-id",
+            "raft.node-id",
+            "raft.peers",
+            "raft.join",
+            "raft.discovery.address",
+            "raft.tls.enabled",
+            "raft.client.endpoints",
+            "raft.client.token",
+            "raft.client.token-file");
 
     private static final Set<Object> UNSET = Set.of("", "off", false, List.of(), Map.of());
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import scala.reflect.ClassTag;
 
 /**
  * Writes a record as its components in a row, so that the bytes of an event are stored as they are. Only the records of
@@ -44,7 +45,7 @@ final class BinaryCodecs implements Codecs {
             String.class, part(String.class, DataOutputStream::writeUTF, in -> in.readUTF()),
             byte[].class, part(byte[].class, BinaryCodecs::writeBytes, BinaryCodecs::readBytes));
 
-    private final Map<Type, Codec<?>> known = new ConcurrentHashMap<>();
+    private final Map<Type, Part> known = new ConcurrentHashMap<>();
 
     private interface Writer<T> {
         void write(DataOutputStream out, T value) throws IOException;
@@ -54,32 +55,36 @@ final class BinaryCodecs implements Codecs {
         Object read(DataInputStream in) throws IOException;
     }
 
-    /** A value or one of its components. As a codec, it is the whole value. */
-    private record Part(Writer<Object> writer, Reader reader) implements Codec<Object> {
+    /** A value or one of its components. */
+    private record Part(Writer<Object> writer, Reader reader) {}
+
+    /** @param type casts to {@code T}, for which a {@link Type} has no method */
+    private record Whole<T>(Part part, ClassTag<T> type) implements Codec<T> {
         @Override
-        public void write(Object value, OutputStream out) throws IOException {
+        public void write(T value, OutputStream out) throws IOException {
             out.write(FORMAT);
-            writer.write(new DataOutputStream(out), value);
+            part.writer().write(new DataOutputStream(out), value);
         }
 
         @Override
-        public Object read(InputStream in) throws IOException {
+        public T read(InputStream in) throws IOException {
             if (in.read() != FORMAT) {
                 throw new IOException("only the plug-ins send this request; use ListIds or ShowEvents");
             }
-            Object value = reader.read(new DataInputStream(in));
+            Object value = part.reader().read(new DataInputStream(in));
             if (in.read() >= 0) {
                 throw new IOException("bytes are left after the value");
             }
-            return value;
+            return type.unapply(value).get();
         }
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the codec of a type reads values of that type
     public <T> Codec<T> of(Type type, Use use) {
-        boolean isJson = type instanceof Class<?> plain && plain.getEnclosingClass() == Inspection.class;
-        return isJson ? Codecs.jackson().of(type, use) : (Codec<T>) known.computeIfAbsent(type, BinaryCodecs::partOf);
+        Class<?> raw = (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
+        return raw.getNestHost() == Inspection.class
+                ? Codecs.jackson().of(type, use)
+                : new Whole<>(known.computeIfAbsent(type, BinaryCodecs::partOf), ClassTag.<T>apply(raw));
     }
 
     private static <T> Part part(Class<T> type, Writer<T> writer, Reader reader) {
