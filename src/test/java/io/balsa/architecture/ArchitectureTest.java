@@ -127,6 +127,7 @@ final class ArchitectureTest {
                             "client",
                             "measure",
                             "monitor")),
+            Map.entry("persistence.machine", List.of("machine", "store", "typed")),
             Map.entry("typed", List.of("client", "kv", "lock", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "protocol.reply", "typed")),
             Map.entry("show", List.of("client", "config", "kv", "lock", "protocol", "typed")),
@@ -193,8 +194,8 @@ final class ArchitectureTest {
                             "measure")));
 
     /** The entry points, which may import everything. */
-    private static final List<String> ENTRY_POINTS =
-            List.of("io.balsa", "io.balsa.launcher..", "io.balsa.pekko..", "io.balsa.testkit..");
+    private static final List<String> ENTRY_POINTS = List.of(
+            "io.balsa", "io.balsa.launcher..", "io.balsa.pekko..", "io.balsa.persistence", "io.balsa.testkit..");
 
     /**
      * The values and annotations in {@code io.balsa}, which every package may use. The other classes there are {@link
@@ -326,6 +327,14 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.junit..", "org.opentest4j..", "org.assertj..", "picocli..")
                     .or(equivalentTo(TestClusterExtension.class)));
+
+    /** The distribution has no Pekko Persistence. */
+    @ArchTest
+    static final ArchRule theMachineOfTheJournalNeverSeesPekko = noClasses()
+            .that()
+            .resideInAPackage("io.balsa.persistence.machine")
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.apache.pekko.."));
 
     /** The packages of the state machine's host. Each may use only those after it, and what programs implement. */
     @ArchTest

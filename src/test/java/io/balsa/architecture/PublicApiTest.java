@@ -52,6 +52,22 @@ final class PublicApiTest {
                 .containsExactly("io.balsa.role.NodeView.measures()");
     }
 
+    /** What the module needs, any program may need too. */
+    @ArchTest
+    static void persistenceUsesThePublicApiAlone(JavaClasses balsa) {
+        assertThat(balsa.stream()
+                        .filter(PublicApiTest::isOfPersistence)
+                        .flatMap(type -> type.getAccessesFromSelf().stream())
+                        .filter(access -> !isOfPersistence(access.getTargetOwner())))
+                .isNotEmpty()
+                .noneMatch(access -> isInternal(access.getTargetOwner())
+                        || access.getTarget().isAnnotatedWith(InternalApi.class));
+    }
+
+    private static boolean isOfPersistence(JavaClass type) {
+        return type.getPackageName().startsWith("io.balsa.persistence");
+    }
+
     private static boolean isInternal(JavaClass type) {
         return type.getPackageName().startsWith("io.balsa") && !isPublic(type);
     }

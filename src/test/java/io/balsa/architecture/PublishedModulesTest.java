@@ -33,14 +33,14 @@ final class PublishedModulesTest {
     }
 
     @Test
-    void onlyAProgramThatAsksForRocksDbGetsIt() throws Exception {
+    void onlyAProgramThatAsksForStateOnDiskGetsRocksDb() throws Exception {
         String passedOn = "/project/dependencies/dependency[contains(artifactId, 'rocksdb') and not(optional='true')]";
         List<String> modules = new ArrayList<>();
         for (String module : texts("pom.xml", "/project/modules/module")) {
             texts(module + "/pom.xml", passedOn).forEach(dependency -> modules.add(module));
         }
 
-        assertThat(modules).containsExactly("src/rocksdb");
+        assertThat(modules).containsExactly("src/rocksdb", "src/persistence", "src/persistence/scala3");
     }
 
     @Test
@@ -73,6 +73,16 @@ final class PublishedModulesTest {
         expected.replaceAll(name -> name.replace("${scala.binary.version}", "3"));
 
         assertThat(texts("src/pekko/scala3/pom.xml", pekko)).isNotEmpty().isEqualTo(expected);
+    }
+
+    /** Otherwise a program with only this dependency would have mixed versions of Pekko, or lack an artifact. */
+    @Test
+    void persistenceReplacesAllOfPekko() throws Exception {
+        String pekko = "/project/dependencies/dependency[groupId='org.apache.pekko' and not(optional)]/artifactId";
+
+        assertThat(texts("src/persistence/pom.xml", pekko))
+                .containsAll(texts("src/core/pom.xml", pekko))
+                .containsAll(texts("src/pekko/pom.xml", pekko));
     }
 
     private static List<String> texts(String pom, String path) throws IOException, XPathExpressionException {

@@ -1,0 +1,122 @@
+package io.balsa.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.it.fixture.PekkoApplications;
+import io.balsa.persistence.ClassicEntity.Failed;
+import io.balsa.persistence.ClassicEntity.Recovered;
+import io.balsa.persistence.ClassicEntity.Rejected;
+import io.balsa.persistence.ClassicEntity.Stored;
+import java.io.NotSerializableException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.DeleteMessagesSuccess;
+import org.apache.pekko.persistence.DeleteSnapshotSuccess;
+import org.apache.pekko.persistence.SaveSnapshotFailure;
+import org.apache.pekko.persistence.SaveSnapshotSuccess;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The journal and the snapshot store under a classic actor, for what Pekko's TCK leaves out. */
+final class JournalPluginTest {
+    private static final int MIB = 1024 * 1024;
+
+    private static ActorSystem<Void> system;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        system = Applications.start(folder, "");
+    }
+
+    @AfterAll
+    static void stop() {
+        PekkoApplications.stop(system);
+    }
+
+    private static ClassicEntity entity(String id) {
+        return ClassicEntity.recover(system, id);
+    }
+
+    @Test
+    void aSecondWriterFailsAndStoresNothing() {
+        ClassicEntity first = entity("twice");
+        ClassicEntity second = entity("twice");
+        first.persist("first");
+
+        Failed failed =
+                second.act(actor -> actor.write(List.of("second", "third"))).expect(Failed.class);
+
+        assertThat(failed.cause()).hasMessageContaining("another actor has written");
+        assertThat(entity("twice").recovered().events()).containsExactly("first");
+    }
+
+    @Test
+    void onlyTheWritesThatAreTooLargeOrUnserializableAreRejected() {
+        ClassicEntity writer = entity("rejected").act(actor -> {
+            actor.write(List.of("before"));
+            actor.write(List.of("beside", new byte[2 * MIB]));
+            actor.write(List.of(new Object()));
+            actor.write(List.of("after"));
+        });
+
+        writer.expect(Stored.class);
+        assertThat(writer.expect(Rejected.class).cause()).hasMessageContaining("raft.max-command-size");
+        assertThat(writer.expect(Rejected.class).sequenceNr()).isEqualTo(3);
+        assertThat(writer.expect(Rejected.class).cause()).isInstanceOf(NotSerializableException.class);
+        writer.expect(Stored.class);
+        assertThat(entity("rejected").recovered()).isEqualTo(new Recovered(null, List.of("before", "after"), 5));
+    }
+
+    @Test
+    void aBatchBeyondOneCommandIsStoredAndReplayedInOrder() {
+        List<Object> events = IntStream.range(0, 3000)
+                .<Object>mapToObj(number -> number + "x".repeat(1000))
+                .toList();
+        ClassicEntity writer = entity("batch").act(actor -> events.forEach(event -> actor.write(List.of(event))));
+        events.forEach(event -> writer.expect(Stored.class));
+
+        assertThat(entity("batch").recovered().events()).isEqualTo(events);
+    }
+
+    @Test
+    void aLongDeletionSparesTheEventsThatFollowIt() {
+        ClassicEntity writer =
+                entity("deleted").persist(IntStream.range(0, 5000).boxed().toArray());
+
+        writer.act(actor -> actor.deleteMessages(Long.MAX_VALUE)).act(actor -> actor.write(List.of("later")));
+
+        assertThat(List.of(writer.expect(Object.class), writer.expect(Object.class)))
+                .hasExactlyElementsOfTypes(Stored.class, DeleteMessagesSuccess.class);
+        assertThat(entity("deleted").recovered()).isEqualTo(new Recovered(null, List.of("later"), 5001));
+    }
+
+    @Test
+    void aSnapshotOf20MegabytesIsLoadedAndDeleted() {
+        byte[] state = new byte[20_000_000];
+        new Random(1).nextBytes(state);
+        ClassicEntity writer = entity("large").persist("event");
+
+        writer.act(actor -> actor.saveSnapshot(state)).expect(SaveSnapshotSuccess.class);
+        assertThat((byte[]) entity("large").recovered().snapshot().snapshot()).isEqualTo(state);
+
+        writer.act(actor -> actor.deleteSnapshot(1)).expect(DeleteSnapshotSuccess.class);
+        assertThat(entity("large").recovered()).isEqualTo(new Recovered(null, List.of("event"), 1));
+    }
+
+    @Test
+    void aFailedSaveKeepsTheSnapshotOfTheSameNumber() {
+        ClassicEntity writer = entity("kept").persist("event");
+        writer.act(actor -> actor.saveSnapshot("good")).expect(SaveSnapshotSuccess.class);
+
+        writer.act(actor -> actor.saveSnapshot(new Object())).expect(SaveSnapshotFailure.class);
+
+        assertThat(entity("kept").recovered().snapshot().snapshot()).isEqualTo("good");
+        writer.act(actor -> actor.deleteSnapshot(1)).expect(DeleteSnapshotSuccess.class);
+        assertThat(entity("kept").recovered().snapshot()).isNull();
+    }
+}

@@ -1,0 +1,132 @@
+package io.balsa.persistence;
+
+import static io.balsa.it.fixture.Waiting.join;
+import static io.balsa.persistence.Applications.all;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.it.fixture.PekkoApplications;
+import io.balsa.it.fixture.Waiting;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.persistence.query.DeletedDurableState;
+import org.apache.pekko.persistence.query.DurableStateChange;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.UpdatedDurableState;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
+import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
+import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.state.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
+import org.apache.pekko.persistence.typed.state.javadsl.Effect;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scala.reflect.ClassTag;
+
+/** The durable state store, for which Pekko has no TCK. */
+@Tag("long")
+final class StatePluginTest {
+    private static ActorSystem<Void> system;
+    private static JavaStateStore store;
+
+    /** Appends each text to its state and reports that, and deletes the state for an empty text. */
+    private static final class Note extends DurableStateBehavior<String, String> {
+        private final ActorRef<String> probe;
+
+        Note(ActorRef<String> probe) {
+            super(PersistenceId.of("Note", "1"));
+            this.probe = probe;
+        }
+
+        @Override
+        public String emptyState() {
+            return "";
+        }
+
+        @Override
+        public CommandHandler<String, String> commandHandler() {
+            return (state, text) ->
+                    text.isEmpty() ? deletion() : Effect().persist(state + text).thenReply(probe, now -> now);
+        }
+
+        /** Only the Scala API can create this effect, whose class belongs to both. */
+        private static Effect<String> deletion() {
+            Object effect = org.apache.pekko.persistence.typed.state.scaladsl.Effect.delete();
+            return ClassTag.<Effect<String>>apply(Effect.class).unapply(effect).get();
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        system = Applications.start(folder, "");
+        store = DurableStateStoreRegistry.get(system).getDurableStateStoreFor(JavaStateStore.class, "");
+    }
+
+    @AfterAll
+    static void stop() {
+        PekkoApplications.stop(system);
+    }
+
+    private static String text(DurableStateChange<Object> change) {
+        return change instanceof UpdatedDurableState<Object> updated
+                ? updated.persistenceId() + " " + updated.revision() + " " + updated.value()
+                : change.persistenceId() + " " + ((DeletedDurableState<Object>) change).revision() + " deleted";
+    }
+
+    /** Pekko does not wait for a deletion before the next write. */
+    @Test
+    void aBehaviorWritesDirectlyAfterADeletionAndRecovers() {
+        TestProbe<String> probe = TestProbe.create(system);
+        ActorRef<String> first = system.systemActorOf(new Note(probe.ref()), "first", Props.empty());
+        first.tell("a");
+        probe.expectMessage(Waiting.LIMIT, "a"); // after a stashed deletion, Pekko 1.7.0 would repeat its revision
+        List.of("", "b", "c").forEach(first::tell);
+        assertThat(probe.receiveSeveralMessages(2, Waiting.LIMIT)).containsExactly("b", "bc");
+
+        system.systemActorOf(new Note(probe.ref()), "second", Props.empty()).tell("d");
+
+        probe.expectMessage(Waiting.LIMIT, "bcd");
+        assertThat(join(store.getObject("Note|1")).revision()).isEqualTo(5);
+    }
+
+    @Test
+    void onlyTheNextRevisionIsStored() {
+        assertThat(join(store.getObject("strict"))).isEqualTo(new GetObjectResult<>(Optional.empty(), 0));
+        join(store.upsertObject("strict", 1, "one", ""));
+
+        assertThatThrownBy(() -> join(store.upsertObject("strict", 1, "again", "")))
+                .hasMessageContaining("the store has revision 1");
+        assertThatThrownBy(() -> join(store.upsertObject("strict", 3, "ahead", "")))
+                .hasMessageContaining("the store has revision 1");
+        assertThatThrownBy(() -> join(store.deleteObject("strict", 1)))
+                .hasRootCauseInstanceOf(DeleteRevisionException.class);
+        assertThat(join(store.getObject("strict"))).isEqualTo(new GetObjectResult<>(Optional.of("one"), 1));
+
+        join(store.deleteObject("strict", 2));
+        assertThat(join(store.getObject("strict"))).isEqualTo(new GetObjectResult<>(Optional.empty(), 2));
+    }
+
+    @Test
+    void changesHaveTheLastRevisionOfEachStateAndItsDeletion() {
+        join(store.upsertObject("Item|1", 1, "old", "items"));
+        join(store.upsertObject("Item|2", 1, "other", "items"));
+        join(store.upsertObject("Item|1", 2, "new", "items"));
+
+        var changes = all(store.currentChangesBySlices("Item", 0, 1023, Offset.noOffset()), system);
+        assertThat(changes).map(StatePluginTest::text).containsExactly("Item|2 1 other", "Item|1 2 new");
+
+        var next = store.changes("items", changes.get(1).offset()).runWith(Sink.head(), system);
+        join(store.deleteObject("Item|2", 2));
+        assertThat(text(join(next))).isEqualTo("Item|2 2 deleted");
+    }
+}
