@@ -9,7 +9,7 @@
  *
  * <p>To read the code, begin with {@code src/site/markdown/tour.md}, which follows an election and a write.
  *
- * <p>The sources have eight modules. Packages are below {@code io.balsa}:
+ * <p>The sources have nine modules. Packages are below {@code io.balsa}:
  *
  * <pre>
  * src/client    the client API and its HTTP transport, without Pekko: client, coordination, and the value classes that
@@ -22,6 +22,8 @@
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and the
  *               output that the command line and HTTP share (show)
  * src/pekko     for Pekko applications (pekko): the extension, Pekko's Lease, and streams
+ * src/persistence
+ *               the journal, the stores and the queries of Pekko Persistence (persistence), on the public API alone
  * src/spring    the starter for Spring Boot (spring), one for clients, and their tests; no other module knows Spring
  * src/testkit   for testing applications (testkit): real nodes in one JVM, and the simulator (sim), which runs whole
  *               clusters in one thread and in virtual time, reproducibly from a seed

@@ -68,6 +68,14 @@ final class ConfigurationPageTest {
             [`balsa-pekko`](pekko.md) changes these settings of your application's actor system.
             """;
 
+    private static final String OF_PERSISTENCE = """
+
+            ## Pekko Persistence
+
+            The plug-ins of [`balsa-persistence`](persistence.md) have only Pekko's usual settings. Their
+            [`reference.conf`](../../persistence/resources/reference.conf) explains the defaults that they change.
+            """;
+
     private static final String OF_SPRING = """
 
             ## Spring Boot
@@ -106,6 +114,7 @@ final class ConfigurationPageTest {
                 + describeKeys(core.stream().filter(Setting::isOfDispatcher))
                 + OF_PEKKO
                 + describeKeys(new Setting("pekko", PEKKO.getValue("pekko")).below())
+                + OF_PERSISTENCE
                 + OF_SPRING
                 + describeKeys(new Setting("balsa", SPRING.getValue("raft")).below());
 

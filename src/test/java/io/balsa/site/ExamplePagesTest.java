@@ -27,6 +27,8 @@ final class ExamplePagesTest {
         "pekko.md, ../pekko/EventSubscribersTest, stream",
         "pekko.md, ../it/pekko/PekkoPageIT, actors",
         "pekko.md, ../it/pekko/PekkoPageIT, streams",
+        "persistence.md, CartTest, projection",
+        "persistence.md, ../persistence/JournalImportTest, import",
         "events.md, DeadJobTable, copy",
         "testing.md, AuctionTest, dates",
         "testing.md, BankUpgradeTest, upgrade",
@@ -77,6 +79,7 @@ final class ExamplePagesTest {
         "actors.md, Drinks",
         "actors.md, DeadJobReporter",
         "pekko.md, Starts",
+        "persistence.md, Cart",
         "low-level.md, ShopSystem"
     })
     void showsTheWholeFile(String page, String file) throws IOException {

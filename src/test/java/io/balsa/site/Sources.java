@@ -15,7 +15,8 @@ public final class Sources {
             Path.of("src/core"),
             Path.of("src/rocksdb"),
             Path.of("src/server"),
-            Path.of("src/pekko"));
+            Path.of("src/pekko"),
+            Path.of("src/persistence"));
 
     private Sources() {}
 
