@@ -86,6 +86,7 @@ seeds() {
     longer ResetSeedsTest sim.resets=1000
     longer SharedQuotaTest sim.quotas=100
     longer GrowingShardsSeedsTest sim.growth=500
+    longer JournalSeedsTest sim.journal=200
     longer HttpClientSeedsTest sim.http.seeds=20000
     step schedules bin/schedules.sh --seeds 3000
 }
