@@ -87,7 +87,7 @@ final class ClassicEntity {
             persistAllAsync(events, stored -> tell(new Stored(lastSequenceNr())));
         }
 
-        private void tell(Object message) {
+        void tell(Object message) {
             probe.tell(message, getSelf());
         }
 

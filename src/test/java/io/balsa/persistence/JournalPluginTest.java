@@ -9,6 +9,7 @@ import io.balsa.persistence.ClassicEntity.Rejected;
 import io.balsa.persistence.ClassicEntity.Stored;
 import java.io.NotSerializableException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -81,6 +82,20 @@ final class JournalPluginTest {
         events.forEach(event -> writer.expect(Stored.class));
 
         assertThat(entity("batch").recovered().events()).isEqualTo(events);
+    }
+
+    /** An actor sends its next batch as soon as Pekko has begun to confirm the events of the one before. */
+    @Test
+    void theHandlersOfOneBatchRunBeforeThoseOfTheNext() {
+        List<Object> events = IntStream.range(0, 5000).<Object>mapToObj(n -> n).toList();
+        ClassicEntity writer = entity("deferred");
+        for (int round = 0; round < 10; round++) {
+            List<Object> handled = new ArrayList<>();
+            writer.act(actor -> actor.persistAllAsync(events, handled::add))
+                    .act(actor -> actor.<Object>deferAsync("deferred", last -> actor.tell(List.of(last, handled))));
+
+            assertThat(writer.expect(Object.class)).isEqualTo(List.of("deferred", events));
+        }
     }
 
     @Test
