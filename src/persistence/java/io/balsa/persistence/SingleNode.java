@@ -6,10 +6,7 @@ import io.balsa.Raft;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.persistence.machine.JournalMachine;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +39,7 @@ final class SingleNode {
             "raft.client.token",
             "raft.client.token-file");
 
-    private static final Set<Object> UNSET = Set.of("", "off", false, List.of(), Map.of());
+    private static final Set<Object> UNSET = Set.of("", "off", "no", "false", false, List.of(), Map.of());
 
     /** Places where a list of peers has no effect. */
     private static final List<String> MISPLACED = List.of(
@@ -79,15 +76,17 @@ final class SingleNode {
     SingleNode(ActorSystem system) {
         Config config = system.settings().config();
         requireAlone(config, System.getenv());
-        String address = HOST + ":" + freePort();
+        Path folder = Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
+        LocalPort port = LocalPort.choose(HOST, folder.resolveSibling(NAME + ".port"));
+        String address = HOST + ":" + port.number();
         this.system = system;
-        this.isInPekkoCluster = config.getString("pekko.actor.provider").contains("cluster");
+        this.isInPekkoCluster = system.settings().HasCluster();
         this.node = Raft.start(
                 settings(config, address),
                 NamedMachines.of(new KeyValueMachine()).with(JournalMachine.NAME, new JournalMachine()));
         system.registerOnTermination((Runnable) node::close);
         node.whenStopped().thenAccept(this::onStopped);
-        Path folder = Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
+        port.remember();
         system.log()
                 .warning(
                         "Balsa keeps the journal on a single node in {}, at {}. It is not replicated, and no other"
@@ -112,12 +111,21 @@ final class SingleNode {
                         VARIABLES.stream()
                                 .filter(environment::containsKey)
                                 .map(name -> "the environment variable " + name + " is set"))
-                .findFirst();
+                .findFirst()
+                .or(() -> folderOfMember(config).map(folder -> folder + " has the data of a cluster's node"));
         if (sign.isPresent() && !config.getBoolean("raft.development")) {
             throw new IllegalStateException("The application names no Balsa cluster, but seems to be meant for one: "
                     + sign.get() + ". Each instance would have its own journal. In its configuration, " + NEXT_STEP
                     + "; or set raft.development = on for a single instance");
         }
+    }
+
+    private static Optional<File> folderOfMember(Config config) {
+        String identity = config.getString("raft.group") + "/identity.json";
+        return Stream.ofNullable(new File(config.getString("raft.data-dir")).listFiles())
+                .flatMap(Stream::of)
+                .filter(folder -> !folder.getName().equals(NAME) && new File(folder, identity).exists())
+                .findFirst();
     }
 
     private static Config settings(Config application, String address) {
@@ -139,14 +147,6 @@ final class SingleNode {
         return ConfigFactory.parseMap(own, "the single node of the journal")
                 .withFallback(application.withOnlyPath("raft"))
                 .withFallback(application.getConfig("raft.extension").withOnlyPath("pekko"));
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
-            return socket.getLocalPort();
-        } catch (IOException none) {
-            throw new UncheckedIOException("no port of " + HOST + " is free for the node of the journal", none);
-        }
     }
 
     private void onStopped(boolean wasClosed) {
