@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -32,6 +33,7 @@ import scala.jdk.javaapi.OptionConverters;
 public final class JournalImport {
     static final String JOURNAL = "pekko.persistence.balsa.journal";
 
+    private static final String WRITER = "import";
     private static final int ENTITIES_AT_ONCE = 16;
 
     private final ActorSystem system;
@@ -51,7 +53,8 @@ public final class JournalImport {
     /**
      * Copies the events of each entity with their sequence numbers, timestamps and metadata, and its newest snapshot.
      * The events pass through the event adapters of both journals. The order of each entity's events is kept, but not
-     * the order between entities. After a failure, call it again: it continues where it has stopped.
+     * the order between entities. After a failure, call it again: it continues where it has stopped. It fails for
+     * an entity that has already run on Balsa.
      *
      * @param readJournal the id of the other read journal, such as {@code "jdbc-read-journal"}
      * @param snapshotStore the id of the other snapshot store; {@code "pekko.persistence.no-snapshot-store"} for none
@@ -86,12 +89,25 @@ public final class JournalImport {
 
     private CompletionStage<Done> copyEvents(CurrentEventsByPersistenceIdQuery from, String persistenceId) {
         long batchBytes = JournalClient.of(system).batchBytes();
-        return events.highest(persistenceId).thenCompose(highest -> unsplit(
+        return lastCopied(persistenceId).thenCompose(highest -> unsplit(
                         from.currentEventsByPersistenceId(persistenceId, highest + 1, Long.MAX_VALUE))
                 .map(envelope -> events.entryOf(eventOf(envelope)))
                 .groupedWeightedWithin(batchBytes, entry -> (long) entry.size(), Duration.ofSeconds(1))
                 .mapAsync(1, batch -> events.append(batch).thenApply(stored -> Done.done()))
                 .run(system));
+    }
+
+    /** Fails if the entity has events of its own here, because the import would append the rest of another history. */
+    private CompletionStage<Long> lastCopied(String persistenceId) {
+        Consumer<PersistentRepr> requireCopy = last -> {
+            if (!last.writerUuid().equals(WRITER)) {
+                throw new IllegalStateException(persistenceId + " has already run on Balsa: import into an empty"
+                        + " journal, before the application starts");
+            }
+        };
+        return events.highest(persistenceId)
+                .thenCompose(highest -> events.replay(persistenceId, highest, highest, 1, requireCopy)
+                        .thenApply(checked -> highest));
     }
 
     /** Fails before the first of two events with one number, because a second attempt would skip the other. */
@@ -125,7 +141,7 @@ public final class JournalImport {
                         adapter.manifest(envelope.event()),
                         false,
                         null,
-                        "import")
+                        WRITER)
                 .withTimestamp(envelope.timestamp());
         return OptionConverters.toJava(envelope.eventMetadata())
                 .map(event::withMetadata)

@@ -111,6 +111,17 @@ final class JournalImportTest {
     }
 
     @Test
+    void neverContinuesAnEntityThatHasRunOnBalsa() {
+        add("ann", 1, "old");
+        add("ann", 2, "older");
+        ClassicEntity.recover(system, "ann").persist("new");
+
+        assertThatThrownBy(() -> join(copy())).hasMessageContaining("ann has already run on Balsa");
+
+        assertThat(ClassicEntity.recover(system, "ann").recovered().events()).containsExactly("new");
+    }
+
+    @Test
     void neverCopiesHalfOfASplitEvent() {
         add("ann", 1, "x".repeat(300_000));
         add("ann", 1, "x".repeat(300_000));
