@@ -89,20 +89,26 @@ final class Pages {
 
     private <T, P extends Page<T>> Source<T, NotUsed> after(Offset offset, Question<P> question, Mode mode) {
         if (!(offset instanceof Sequence) && !Offset.noOffset().equals(offset)) {
-            return Source.failed(new IllegalArgumentException("Balsa's offsets are of the type Sequence, so " + offset
-                    + " is from another journal; begin with NoOffset, and reset the offset of a projection"));
+            return Source.failed(foreign(offset, "Balsa's offsets are of the type Sequence"));
         }
         long after = offset instanceof Sequence sequence ? sequence.value() : 0;
+        if (after == Long.MAX_VALUE) { // the stream would end before its first page
+            return Source.failed(foreign(after, "this one never reaches it"));
+        }
         return pages(question, new Cursor(after, Long.MAX_VALUE, false), mode).mapConcat(Pages::unlessForeign);
     }
 
     /** A stream after such an offset would silently skip the events that come before it. */
     private static <T> List<T> unlessForeign(Page<T> page) {
         if (page.reached() > page.newest()) {
-            throw new IllegalArgumentException("the offset " + page.reached() + " is from another journal, because this"
-                    + " one ends at " + page.newest() + "; begin with NoOffset, and reset the offset of a projection");
+            throw foreign(page.reached(), "this one ends at " + page.newest());
         }
         return page.items();
+    }
+
+    private static IllegalArgumentException foreign(Object offset, String reason) {
+        return new IllegalArgumentException("the offset " + offset + " is from another journal, because " + reason
+                + "; begin with NoOffset, and reset the offset of a projection");
     }
 
     private <P extends Page<?>> Source<P, NotUsed> pages(Question<P> question, Cursor first, Mode mode) {

@@ -199,7 +199,8 @@ final class QueryPluginTest {
 
     @Test
     void anOffsetOfAnotherJournalIsRefused() {
-        for (Offset foreign : List.of(Offset.sequence(1_000_000_000), Offset.timestamp(Instant.EPOCH))) {
+        for (Offset foreign : List.of(
+                Offset.sequence(1_000_000_000), Offset.sequence(Long.MAX_VALUE), Offset.timestamp(Instant.EPOCH))) {
             assertThatThrownBy(() -> eventsOf(queries.eventsByTag("red", foreign)))
                     .rootCause()
                     .isInstanceOf(IllegalArgumentException.class)
