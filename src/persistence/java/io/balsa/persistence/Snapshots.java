@@ -1,7 +1,9 @@
 package io.balsa.persistence;
 
+import io.balsa.client.RefusedException;
 import io.balsa.persistence.machine.Payload;
 import io.balsa.persistence.machine.SnapshotRequests;
+import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
@@ -55,9 +57,20 @@ final class Snapshots {
         AddPart part = new AddPart(upload, Arrays.copyOfRange(bytes, from, to));
         boolean isLast = to == bytes.length;
         return client.submit(isLast ? new SaveSnapshot(header, part) : part)
+                .exceptionallyCompose(failure -> abort(upload, failure))
                 .thenApply(number -> number.orElseThrow(() -> failure(header, "took too long to send; save it again")))
                 .thenCompose(
                         number -> isLast ? CompletableFuture.completedFuture(null) : upload(header, bytes, to, number));
+    }
+
+    /** Frees the parts of a snapshot that has filled the quota. After an outage, the state machine's timer does. */
+    private <T> CompletionStage<T> abort(long upload, Throwable failure) {
+        CompletionStage<T> failed = CompletableFuture.failedFuture(failure);
+        return upload != SnapshotRequests.NEW_UPLOAD && Stages.causeOf(failure) instanceof RefusedException
+                ? client.submit(new AbortUpload(upload))
+                        .exceptionally(leftToTheTimer -> null)
+                        .thenCompose(freed -> failed)
+                : failed;
     }
 
     CompletionStage<Optional<SelectedSnapshot>> load(Criteria criteria) {

@@ -64,6 +64,16 @@ final class JournalFaultsTest {
     }
 
     @Test
+    void aSnapshotThatDoesNotFitLeavesRoomForEvents() {
+        system = Applications.start(folder, "raft.store.quota = 1 MiB");
+        ClassicEntity writer = ClassicEntity.recover(system, "large").persist("first");
+
+        writer.act(actor -> actor.saveSnapshot(new byte[3_000_000])).expect(SaveSnapshotFailure.class);
+
+        writer.persist("second");
+    }
+
+    @Test
     void aLiveQueryOutlastsAnOutageThatFailsACurrentOne() {
         try (TestCluster cluster = TestCluster.of(
                         () -> NamedMachines.of(new KeyValueMachine()).with(JournalMachine.NAME, new JournalMachine()))

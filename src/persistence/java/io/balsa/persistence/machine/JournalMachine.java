@@ -12,6 +12,7 @@ import io.balsa.persistence.machine.HistoryRequests.ReadIds;
 import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
 import io.balsa.persistence.machine.Inspection.ListIds;
 import io.balsa.persistence.machine.Inspection.ShowEvents;
+import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
 import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
@@ -62,6 +63,7 @@ public final class JournalMachine extends TypedDiskMachine {
                 .readyWhen(ReadIds.class, events::hasNews)
                 .onCommandWithEffect(AddPart.class, snapshots::add)
                 .onCommandWithEffect(SaveSnapshot.class, snapshots::save)
+                .onCommandWithEffect(AbortUpload.class, snapshots::abort)
                 .onCommandWithEffect(DeleteSnapshots.class, snapshots::delete)
                 .onTimer(SnapshotTables.Discard.class, snapshots::onTimer)
                 .onQuery(FindSnapshot.class, snapshots::find)

@@ -34,6 +34,9 @@ public final class SnapshotRequests {
      */
     public record SaveSnapshot(Header header, AddPart last) implements Command<Optional<Long>> {}
 
+    /** Removes the parts of an upload that will not be completed. */
+    public record AbortUpload(long upload) implements Command<Void> {}
+
     /** Deletes the first of the selected snapshots. The reply selects the rest; empty if there is none. */
     public record DeleteSnapshots(Criteria criteria) implements Command<Optional<Criteria>> {}
 

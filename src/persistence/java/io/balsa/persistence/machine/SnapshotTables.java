@@ -1,6 +1,7 @@
 package io.balsa.persistence.machine;
 
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
@@ -73,6 +74,17 @@ final class SnapshotTables {
             effect = effect.thenCancelTimer(timerOf(upload));
         }
         return old.isPresent() ? discard(store, old.get(), effect) : effect;
+    }
+
+    Effect<Object, Void> abort(Store store, AbortUpload abort, Origin origin) {
+        Optional<Integer> count = uploads.get(store, abort.upload());
+        Effect<Object, Void> effect = Effect.none();
+        if (count.isEmpty()) {
+            return effect;
+        }
+        uploads.delete(store, abort.upload());
+        Discard all = new Discard(abort.upload(), 0, count.get());
+        return discard(store, all, PARTS_PER_TIMER, effect.thenCancelTimer(timerOf(all.upload())));
     }
 
     /** Stores a part and returns its key; empty if its upload is unknown. */

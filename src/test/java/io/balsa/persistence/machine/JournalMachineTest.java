@@ -17,6 +17,7 @@ import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
 import io.balsa.persistence.machine.HistoryRequests.Written;
 import io.balsa.persistence.machine.Inspection.ListIds;
 import io.balsa.persistence.machine.Inspection.ShowEvents;
+import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
@@ -153,6 +154,18 @@ final class JournalMachineTest {
         assertThat(storedBytes()).isLessThan(1000);
         assertThat(kit.runCommand(save(1, upload))).isEmpty();
         assertThat(kit.runQuery(new FindSnapshot(ALL))).isEmpty();
+    }
+
+    @Test
+    void anAbortFreesAnUploadButNoSavedSnapshot() {
+        long saved = kit.runCommand(save(1, upload(2))).orElseThrow();
+        long withSaved = storedBytes();
+
+        kit.runCommand(new AbortUpload(upload(20)));
+        kit.runCommand(new AbortUpload(saved));
+        kit.timePasses(Duration.ofSeconds(1));
+
+        assertThat(storedBytes()).isEqualTo(withSaved);
     }
 
     @Test
