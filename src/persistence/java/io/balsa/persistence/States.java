@@ -43,7 +43,12 @@ final class States {
     /** A deleted state has no value, and the revision of its deletion. */
     CompletionStage<GetObjectResult<Object>> get(String persistenceId) {
         ReadEntity read = new ReadEntity(Kind.STATES, persistenceId, 0, Long.MAX_VALUE);
-        return turns.take(persistenceId, () -> client.read(read)).thenApplyAsync(this::resultOf, dispatcher);
+        return onDispatcher(turns.take(persistenceId, () -> client.read(read))).thenApply(this::resultOf);
+    }
+
+    /** Keeps the application's serializers and callbacks off the thread that completes all writes. */
+    private <T> CompletionStage<T> onDispatcher(CompletionStage<T> stage) {
+        return stage.whenCompleteAsync((value, failure) -> {}, dispatcher);
     }
 
     private GetObjectResult<Object> resultOf(Entries page) {
@@ -72,7 +77,7 @@ final class States {
     }
 
     private CompletionStage<Done> put(Entry state, Function<String, RuntimeException> conflict) {
-        return turns.take(state.persistenceId(), () -> client.submit(new PutState(state)))
+        return onDispatcher(turns.take(state.persistenceId(), () -> client.submit(new PutState(state))))
                 .thenApply(written -> {
                     if (!written.stored()) {
                         throw conflict.apply("revision " + state.sequenceNr() + " of " + state.persistenceId()

@@ -116,6 +116,19 @@ final class StatePluginTest {
         assertThat(join(store.getObject("strict"))).isEqualTo(new GetObjectResult<>(Optional.empty(), 2));
     }
 
+    /** A blocked callback on Balsa's thread would delay the writes of all entities by a second. */
+    @Test
+    void theCallbacksOfTheApplicationRunOnItsDispatcher() {
+        for (int revision = 1; revision <= 20; revision++) {
+            String thread = join(store.upsertObject("callback", revision, "state", "")
+                    .thenApply(done -> Thread.currentThread().getName()));
+
+            assertThat(thread)
+                    .matches(name -> name.startsWith("shop-")
+                            || name.equals(Thread.currentThread().getName()));
+        }
+    }
+
     @Test
     void changesHaveTheLastRevisionOfEachStateAndItsDeletion() {
         join(store.upsertObject("Item|1", 1, "old", "items"));
