@@ -130,6 +130,12 @@ final class StatePluginTest {
     }
 
     @Test
+    void aTagThatIsTooLongNamesTheLimit() {
+        assertThatThrownBy(() -> join(store.upsertObject("tagged", 1, "state", "t".repeat(65_536))))
+                .hasMessageContaining("65,535 bytes");
+    }
+
+    @Test
     void changesHaveTheLastRevisionOfEachStateAndItsDeletion() {
         join(store.upsertObject("Item|1", 1, "old", "items"));
         join(store.upsertObject("Item|2", 1, "other", "items"));

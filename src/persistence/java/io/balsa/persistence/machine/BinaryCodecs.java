@@ -32,6 +32,9 @@ final class BinaryCodecs implements Codecs {
     /** The first byte of each value. No JSON begins with it. */
     private static final int FORMAT = 1;
 
+    /** The limit of {@link DataOutputStream#writeUTF}, in bytes. */
+    private static final int LONGEST_TEXT = 65_535;
+
     private static final Part LONG = part(Long.class, DataOutputStream::writeLong, DataInputStream::readLong);
     private static final Part INT = part(Integer.class, DataOutputStream::writeInt, DataInputStream::readInt);
     private static final Part FLAG = part(Boolean.class, DataOutputStream::writeBoolean, DataInputStream::readBoolean);
@@ -42,7 +45,7 @@ final class BinaryCodecs implements Codecs {
             Integer.class, INT,
             boolean.class, FLAG,
             Boolean.class, FLAG,
-            String.class, part(String.class, DataOutputStream::writeUTF, in -> in.readUTF()),
+            String.class, part(String.class, (out, text) -> out.writeUTF(fitting(text)), in -> fitting(in.readUTF())),
             byte[].class, part(byte[].class, BinaryCodecs::writeBytes, BinaryCodecs::readBytes));
 
     private final Map<Type, Part> known = new ConcurrentHashMap<>();
@@ -105,6 +108,20 @@ final class BinaryCodecs implements Codecs {
             return recordOf(plain);
         }
         throw new IllegalArgumentException("the journal has no format for " + type.getTypeName());
+    }
+
+    /** Also checks a text that was read, because it may grow when a handler stores it: a zero then takes two bytes. */
+    private static String fitting(String text) {
+        if (text.length() > LONGEST_TEXT / 3
+                && text.chars().map(BinaryCodecs::bytesOf).sum() > LONGEST_TEXT) {
+            throw new IllegalArgumentException("a persistence id, tag or manifest may have up to 65,535 bytes; shorten"
+                    + " the one that begins with " + text.substring(0, 40));
+        }
+        return text;
+    }
+
+    private static int bytesOf(int character) {
+        return 1 + (character == 0 || character >= 0x80 ? 1 : 0) + (character >= 0x800 ? 1 : 0);
     }
 
     private static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {

@@ -224,6 +224,18 @@ final class JournalMachineTest {
                         + "000000010003726564" + "01" + "00000014" + "00016d" + "000000027878" + "00");
     }
 
+    /** A zero is read from one byte, but written as two. */
+    @Test
+    void aTextThatCouldNotBeWrittenAgainIsRefused() {
+        JournalMachine machine = new JournalMachine();
+        byte[] command = machine.encode(append("q".repeat(40_000), 1, 1, 2));
+        for (int at = 0; at < command.length; at++) {
+            command[at] = command[at] == 'q' ? 0 : command[at];
+        }
+
+        assertThat((char) machine.apply(1, command)[0]).isEqualTo('-');
+    }
+
     @Test
     void aDamagedCommandIsRefusedAndNeverThrows() {
         JournalMachine machine = new JournalMachine();
