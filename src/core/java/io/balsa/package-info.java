@@ -164,6 +164,7 @@
  *                                               or a stage from it
  *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor
  *   one instance of a reader gets the events    coordination.ReaderInstance, coordination.HandlerLoop
+ *   a reader keeps events without a result      coordination.TakenBookmarks
  *   the date reaches a handler                  role.replica.VoterClocks, role.replica.DateStamps; typed.effect.LogDate
  *   the wait of a dead client ends              typed.effect.WaiterLeases; role.replica.AbandonedWaiters
  *   a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks

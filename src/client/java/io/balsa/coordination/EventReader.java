@@ -62,12 +62,12 @@ public final class EventReader implements AutoCloseable {
 
     /**
      * Starts a reader for a handler that stores {@link Event#bookmark} in one transaction with its results, and so
-     * handles each event exactly once. It need store nothing for an event that has no result. It must commit before it
-     * returns, because an event that has not moved the bookmark by then is not delivered again.
+     * handles each event exactly once. It need store nothing for an event that has no result: the cluster keeps the
+     * events after the last bookmark that it has taken, and it gets them again after a restart.
      *
      * @param stored returns the stored bookmark; null or "0" before the first. It is called whenever this instance
-     *     becomes active, after each failure, and before events are confirmed, but never while the handler runs. It may
-     *     block and throw, as the handler may
+     *     becomes active, and after each failure, but never while the handler runs. It may block and throw, as the
+     *     handler may
      */
     public static <E> EventReader start(
             TypedClient machine, String reader, Class<E> type, Callable<String> stored, Handler<E> handler) {

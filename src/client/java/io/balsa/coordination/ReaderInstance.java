@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,10 +41,7 @@ public final class ReaderInstance<E> {
     private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration ABRUPT_DRAIN = Duration.ofSeconds(2);
-    private static final Duration LAST_READ = Duration.ofSeconds(2);
-
-    /** While events are queued, the stored bookmark is read at this interval, and not after each of them. */
-    private static final Duration BETWEEN_READS = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
 
     private final Connection connection;
     private final TypedClient client;
@@ -56,16 +52,10 @@ public final class ReaderInstance<E> {
     private final boolean registersAtOnce;
     private final ReaderFailures failures;
     private final ReaderElection election;
+    private final TakenBookmarks taken = new TakenBookmarks(this::warnOfNoBookmark);
     private final Queue<Event<E>> fetched = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
-
-    /** The newest read of the stored bookmark for a confirmation. These reads run in turn, and do not fail. */
-    private final AtomicReference<CompletableFuture<Void>> storedRead =
-            new AtomicReference<>(CompletableFuture.completedFuture(null));
-
-    /** What the next of those reads confirms; null if none is queued. */
-    private final AtomicReference<Bookmarks> queued = new AtomicReference<>();
 
     /** For each shard in which the program has failed, the pause before it gets that event again. */
     private final Map<Integer, CompletableFuture<Void>> pauses = new ConcurrentHashMap<>();
@@ -80,9 +70,6 @@ public final class ReaderInstance<E> {
     /** Whether {@link #events} was opened in the present term, and may go on. */
     private volatile boolean isSubscribed;
 
-    /** Whether the newest confirmation of the program waits for the next read of the stored bookmark. */
-    private volatile boolean isDeferred;
-
     /** The program has the events up to these, so a later term does not hand them out again. */
     private volatile Bookmarks handedOut = NOTHING;
 
@@ -95,8 +82,6 @@ public final class ReaderInstance<E> {
     private volatile Bookmarks begunAt = Bookmarks.CONFIRMED;
     private volatile Bookmarks refusedAt = Bookmarks.CONFIRMED;
     private volatile Bookmarks confirmed = NOTHING;
-    private volatile Bookmarks lastStored = NOTHING;
-    private volatile long readAt = System.nanoTime();
     private volatile CompletionStage<?> lastConfirmation = CompletableFuture.completedFuture(null);
     private volatile Runnable onLost = () -> {};
 
@@ -168,8 +153,6 @@ public final class ReaderInstance<E> {
         } else if (!election.isActive()) {
             isSubscribed = false;
             continueAfter(election.campaign(), result);
-        } else if (!storedRead.get().isDone()) { // the program's handler must not run meanwhile
-            continueAfter(storedRead.get(), result);
         } else if (!isSubscribed) {
             continueAfter(subscribeAgain(), result);
         } else if (fetched.isEmpty()) {
@@ -183,7 +166,7 @@ public final class ReaderInstance<E> {
     private Event<E> handOut(Event<E> next) {
         Bookmark last = handedOut.in(next.shard());
         if (last.hasSource() && last.source() != next.source()) { // the cluster was set up anew
-            handedOut = NOTHING;
+            forgetHandedOut();
             confirmed = NOTHING;
         }
         Event<E> event = next.in(next.shard(), next.before().atLeast(handedOut));
@@ -192,7 +175,12 @@ public final class ReaderInstance<E> {
         if (event.position() <= confirmed.in(event.shard()).position()) { // it was rewound, or has another source
             confirmed = NOTHING;
         }
-        return event;
+        return registersAtOnce ? event : event.observedBy(this::onTaken);
+    }
+
+    private void forgetHandedOut() {
+        handedOut = NOTHING;
+        taken.clear();
     }
 
     private void continueAfter(CompletionStage<?> step, CompletableFuture<Optional<Event<E>>> result) {
@@ -237,32 +225,33 @@ public final class ReaderInstance<E> {
     }
 
     private CompletionStage<Void> subscribeAgain() {
-        return confirmations().thenCompose(ended -> start.get()).thenAccept(this::subscribe);
+        long deadline = System.nanoTime() + SLOW.toNanos();
+        return lastConfirmation.thenCompose(ended -> subscribeBy(deadline));
     }
 
-    private synchronized void subscribe(Bookmarks after) {
+    /** Events that are held come again, with all later ones. So a stream first finishes those that it is handling. */
+    private CompletionStage<Void> subscribeBy(long deadline) {
+        Bookmarks handled = confirmed;
+        return taken.holdsEvents() && handled.areBehind(handedOut) && !closed && System.nanoTime() - deadline < 0
+                ? connection.runtime().pause(BETWEEN_CHECKS).thenCompose(over -> subscribeBy(deadline))
+                : start.get().thenAccept(after -> subscribe(after, handled));
+    }
+
+    /** @param handled what the program had confirmed before it fetched its bookmark */
+    private synchronized void subscribe(Bookmarks after, Bookmarks handled) {
         if (!closed) {
             Optional.ofNullable(events).ifPresent(EventSubscription::close);
             fetched.clear();
-            if (!registersAtOnce && mayHaveLostResults(after)) {
-                handedOut = NOTHING;
+            if (!registersAtOnce && after.areBehind(handled)) { // the program may have lost results
+                forgetHandedOut();
             }
+            taken.onFetched(after);
             events = subscriptions.apply(after);
             pauses.values().removeIf(CompletableFuture::isDone);
             pauses.forEach(events::postpone);
-            isDeferred = false;
-            lastStored = after;
             begunAt = after;
             isSubscribed = true;
         }
-    }
-
-    /**
-     * A bookmark is also behind after events without a result. In that doubt, events are handed out again only if the
-     * program is not still handling any.
-     */
-    private boolean mayHaveLostResults(Bookmarks stored) {
-        return stored.areBehind(lastStored) || (stored.areBehind(confirmed) && !confirmed.areBehind(handedOut));
     }
 
     private void onFetched(List<Event<E>> some) {
@@ -279,7 +268,7 @@ public final class ReaderInstance<E> {
             }
         }
         if (isConfirmationLost) {
-            sendConfirmation(confirmed);
+            sendConfirmation(registersAtOnce ? confirmed : taken.confirmable());
         }
     }
 
@@ -308,69 +297,38 @@ public final class ReaderInstance<E> {
     /** Says that the program has handled this event, and all that it has got before. */
     public void confirm(Event<E> event) {
         Bookmarks handled = event.bookmarks();
-        boolean isDue = closed || fetched.isEmpty() || System.nanoTime() - readAt > BETWEEN_READS.toNanos();
-        isDeferred = !registersAtOnce && !isDue;
-        if (!isDeferred) {
+        if (registersAtOnce) {
             sendConfirmation(handled);
+        } else if (taken.onHandled(handled)) {
+            sendConfirmation(taken.confirmable());
         }
         confirmed = handled;
         checkDrained();
     }
 
+    private void onTaken(Event<?> event, boolean isPosition) {
+        if (taken.onTaken(event.bookmarks(), isPosition) && !left.isDone()) {
+            sendConfirmation(taken.confirmable());
+        }
+    }
+
+    private void warnOfNoBookmark() {
+        failures.warn(
+                "has handled " + TakenBookmarks.MOST_HELD + " events without taking a bookmark",
+                "they are no longer kept, so it cannot restart before it has stored a later one. Let it ask only for"
+                        + " the kinds of events that have results");
+    }
+
     private void checkDrained() {
-        if (closed && isAllConfirmed()) {
+        if (closed && !confirmed.areBehind(lastDelivered.orElse(handedOut))) {
             drained.complete(null);
         }
     }
 
-    private boolean isAllConfirmed() {
-        return !confirmed.areBehind(lastDelivered.orElse(handedOut));
-    }
-
     private void sendConfirmation(Bookmarks handled) {
-        if (registersAtOnce) {
-            send(handled, handled);
-        } else if (queued.getAndSet(handled) == null) {
-            CompletableFuture<Void> read = new CompletableFuture<>();
-            Future<?> unused = storedRead
-                    .getAndSet(read)
-                    .thenCompose(before -> confirmWithStored())
-                    .exceptionally(this::onUnreadableBookmark)
-                    .thenRun(() -> read.complete(null));
+        if (!handled.equals(NOTHING)) {
+            lastConfirmation = events.confirm(handled).exceptionally(repeatedLater -> null);
         }
-    }
-
-    /**
-     * Tells the cluster which bookmark the program has now, so that it accepts this one at the next start, and no older
-     * one. If the bookmark has gone back, a new subscription finds out whether the lost events are still kept.
-     */
-    private CompletionStage<Void> confirmWithStored() {
-        readAt = System.nanoTime();
-        Bookmarks handled = queued.getAndSet(null);
-        return start.get().thenAccept(stored -> {
-            if (stored.areBehind(lastStored)) {
-                isSubscribed = false;
-            } else {
-                lastStored = stored;
-                send(handled, stored);
-            }
-        });
-    }
-
-    /** The database may come back without its last commits, so the events since the last read are not confirmed. */
-    private Void onUnreadableBookmark(Throwable failure) {
-        failures.warn("cannot read its bookmark, and subscribes again", String.valueOf(Waits.causeOf(failure)));
-        isSubscribed = false;
-        return null;
-    }
-
-    private void send(Bookmarks handled, Bookmarks stored) {
-        lastConfirmation = events.confirm(handled, stored).exceptionally(repeatedLater -> null);
-    }
-
-    /** Completes when the confirmations so far have ended. It does not fail. */
-    private CompletionStage<?> confirmations() {
-        return storedRead.get().thenCompose(read -> lastConfirmation);
     }
 
     /** Raises an alarm in the cluster until the event is confirmed. Position 0 stands for the next one. */
@@ -390,9 +348,9 @@ public final class ReaderInstance<E> {
      * @param yields whether another instance gets a chance first
      */
     CompletionStage<?> rewind(boolean yields) {
-        handedOut = NOTHING;
+        forgetHandedOut();
         isSubscribed = false;
-        return yields ? confirmations().thenCompose(ended -> election.resign()) : confirmations();
+        return yields ? lastConfirmation.thenCompose(ended -> election.resign()) : lastConfirmation;
     }
 
     /**
@@ -440,24 +398,15 @@ public final class ReaderInstance<E> {
         Optional.ofNullable(events).ifPresent(EventSubscription::close);
         checkDrained();
         Future<?> unused = TimerThread.completeAfter(drained, null, SLOW)
-                .thenCompose(over -> lastConfirmations())
+                .thenCompose(over -> lastConfirmation)
                 .thenCompose(ended -> election.leave())
                 .whenComplete((done, expiresLater) -> left.complete(null));
         return left;
     }
 
-    /** Sends the confirmation that is still due, and does not wait long for a database that hangs. */
-    private CompletionStage<?> lastConfirmations() {
-        if (isDeferred && isSubscribed && isAllConfirmed()) { // after a failure, results may be lost
-            sendConfirmation(confirmed);
-        }
-        return TimerThread.completeAfter(storedRead.get().copy(), null, LAST_READ)
-                .thenCompose(read -> lastConfirmation);
-    }
-
     /** Returns the words with which an operator finds an event. */
     public String placeOf(Event<E> event) {
-        return "position " + event.position()
+        return "position " + event.bookmarks().in(event.shard()).position()
                 + client.set().map(set -> " of " + set + "-" + event.shard()).orElse("");
     }
 

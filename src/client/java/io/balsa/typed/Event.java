@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.balsa.InternalApi;
 import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.Bookmarks;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param shard the number of its shard, for the reader of a set; otherwise 0. Each shard has its own positions, indexes
  *     and log time
  * @param before for Balsa's own use; see {@link #bookmark}
+ * @param observer for Balsa's own use; see {@link #bookmark}
  * @param <E> the type of the events
  */
 public record Event<E>(
@@ -34,9 +36,34 @@ public record Event<E>(
         long dateMillis,
         long source,
         int shard,
-        Bookmarks before) {
+        Bookmarks before,
+        @JsonIgnore Observer observer) {
+    /** Learns that the program has taken the bookmark or the position of an event. */
     @InternalApi
-    public Event {}
+    public interface Observer {
+        void onTaken(Event<?> event, boolean isPosition);
+    }
+
+    private static final Observer NONE = (event, isPosition) -> {};
+
+    @InternalApi
+    public Event {
+        observer = observer == null ? NONE : observer;
+    }
+
+    @InternalApi
+    public Event(
+            long position,
+            long index,
+            long time,
+            int version,
+            E value,
+            long dateMillis,
+            long source,
+            int shard,
+            Bookmarks before) {
+        this(position, index, time, version, value, dateMillis, source, shard, before, NONE);
+    }
 
     /** An event without a date, for example for a test. */
     public Event(long position, long index, long time, int version, E value) {
@@ -57,9 +84,32 @@ public record Event<E>(
      * Returns the string that a reader stores to resume after this event, at most 32 characters of ASCII. For the
      * reader of a set it covers all shards, and has up to 33 characters for each. Unlike a position, it is refused by
      * every other state machine, shard and cluster. It stays valid through a restore.
+     *
+     * <p>Take it only to store it. A reader with a stored bookmark confirms events up to the last bookmark that the
+     * program has taken, and delivers the later ones again after a restart.
      */
     public String bookmark() {
+        observer.onTaken(this, false);
         return bookmarks().toString();
+    }
+
+    /** For a program that has never used a bookmark, taking the position counts as taking the {@link #bookmark}. */
+    @Override
+    public long position() {
+        observer.onTaken(this, true);
+        return position;
+    }
+
+    @InternalApi
+    public Event<E> observedBy(Observer other) {
+        return new Event<>(position, index, time, version, value, dateMillis, source, shard, before, other);
+    }
+
+    @InternalApi
+    @JsonIgnore
+    @Override
+    public Observer observer() {
+        return observer;
     }
 
     @InternalApi
@@ -100,6 +150,13 @@ public record Event<E>(
     @Override
     public int hashCode() {
         return compared().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "Event[position=" + position + ", index=" + index + ", time=" + time + ", version=" + version
+                + ", value=" + value + ", dateMillis=" + dateMillis + ", source=" + source + ", shard=" + shard
+                + ", before=" + before + "]";
     }
 
     private List<Object> compared() {

@@ -13,8 +13,7 @@ interface EventFeed<E> {
 
     CompletionStage<?> registration();
 
-    /** @param stored where the program begins again; the handled events after it had no result */
-    CompletionStage<Void> confirm(Bookmarks handled, Bookmarks stored);
+    CompletionStage<Void> confirm(Bookmarks handled);
 
     /** Reads nothing from one shard of a set until a stage has completed. Call it before the first {@link #next}. */
     default void postpone(int shard, CompletionStage<?> until) {}

@@ -64,8 +64,7 @@ public final class EventSubscription<E> implements AutoCloseable {
         if (feed instanceof SetEvents) {
             throw new IllegalArgumentException("each shard has its own positions: pass the event to confirm");
         }
-        Bookmarks handled = Bookmarks.of(new Bookmark(position, Bookmark.NO_SOURCE));
-        return confirm(handled, handled);
+        return confirm(Bookmarks.of(new Bookmark(position, Bookmark.NO_SOURCE)));
     }
 
     /**
@@ -73,13 +72,12 @@ public final class EventSubscription<E> implements AutoCloseable {
      * any shard.
      */
     public CompletionStage<Void> confirm(Event<E> event) {
-        return confirm(event.bookmarks(), event.bookmarks());
+        return confirm(event.bookmarks());
     }
 
-    /** @param stored where the program begins again; the handled events after it had no result */
     @InternalApi
-    public CompletionStage<Void> confirm(Bookmarks handled, Bookmarks stored) {
-        return feed.confirm(handled, stored);
+    public CompletionStage<Void> confirm(Bookmarks handled) {
+        return feed.confirm(handled);
     }
 
     /** Reads nothing from one shard of a set until a stage has completed. Call it before the first {@link #next}. */

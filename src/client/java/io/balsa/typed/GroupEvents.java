@@ -40,10 +40,9 @@ final class GroupEvents<E> implements EventFeed<E> {
     /** All events from {@link #read} up to this one, if it is later, are of kinds that the reader does not want. */
     private Bookmark passed = read;
 
-    /** The newest position that the program has confirmed, and the newest that it has stored. */
-    private long handled;
+    /** The newest position that the program has confirmed. */
+    private volatile long handled;
 
-    private volatile long stored;
     private boolean closed;
 
     /**
@@ -67,7 +66,7 @@ final class GroupEvents<E> implements EventFeed<E> {
 
     /** A cluster that cannot keep the stored position must keep the events after it instead. */
     private CompletionStage<Long> send(long position, boolean hasBookmark) {
-        long last = stored;
+        long last = handled;
         return position <= last
                 ? requests.confirm(reader, position)
                 : requests.pass(reader, position, last, hasBookmark ? last : position);
@@ -199,10 +198,9 @@ final class GroupEvents<E> implements EventFeed<E> {
     }
 
     @Override
-    public CompletionStage<Void> confirm(Bookmarks upTo, Bookmarks inProgram) {
+    public CompletionStage<Void> confirm(Bookmarks upTo) {
         long position = upTo.in(0).position();
         synchronized (this) {
-            stored = Math.max(stored, Math.min(position, inProgram.in(0).position()));
             handled = Math.max(handled, position);
             position = position >= read.position() ? Math.max(position, passed.position()) : position;
         }

@@ -135,7 +135,7 @@ public final class ReaderRequests {
     }
 
     /**
-     * Confirms events of which those after the stored position had no result.
+     * Confirms events of which those after the stored position are of kinds that the reader does not want.
      *
      * @param otherwise the position to confirm below format level 7, where the cluster keeps no stored position
      */
@@ -249,8 +249,8 @@ public final class ReaderRequests {
                         "the reader \"" + reader + "\" needs the events after position " + wanted + ", but those up to "
                                 + reply.position() + " were confirmed and are removed: its stored position is too old,"
                                 + " or another process has read under its name. To go on without these events,"
-                                + " begin after position "
-                                + reply.position());
+                                + " begin after position " + reply.position() + ". A handler must take the bookmark"
+                                + " of an event only to store it");
             case UNKNOWN_POSITION ->
                 throw new RefusedException(
                         Refusal.OUT_OF_RANGE,

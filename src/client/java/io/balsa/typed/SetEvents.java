@@ -210,11 +210,11 @@ final class SetEvents<E> implements EventFeed<E> {
     }
 
     @Override
-    public CompletionStage<Void> confirm(Bookmarks handled, Bookmarks stored) {
-        return shards.send(all -> confirm(all, handled, stored));
+    public CompletionStage<Void> confirm(Bookmarks handled) {
+        return shards.send(all -> confirm(all, handled));
     }
 
-    private synchronized CompletionStage<Void> confirm(PerShard<Shard> all, Bookmarks handled, Bookmarks stored) {
+    private synchronized CompletionStage<Void> confirm(PerShard<Shard> all, Bookmarks handled) {
         if (handled.all().size() != all.count()) {
             throw new IllegalArgumentException("this event is not one of this set");
         }
@@ -224,9 +224,7 @@ final class SetEvents<E> implements EventFeed<E> {
             if (handled.in(number).position() > shard.confirmed || shard.confirmation.isCompletedExceptionally()) {
                 shard.confirmed = Math.max(shard.confirmed, handled.in(number).position());
                 shard.confirmation = shard.events
-                        .confirm(
-                                Bookmarks.of(new Bookmark(shard.confirmed, Bookmark.NO_SOURCE)),
-                                Bookmarks.of(stored.in(number)))
+                        .confirm(Bookmarks.of(new Bookmark(shard.confirmed, Bookmark.NO_SOURCE)))
                         .toCompletableFuture();
                 open.add(shard.confirmation);
             } else if (!shard.confirmation.isDone()) {

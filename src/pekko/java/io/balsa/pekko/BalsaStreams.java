@@ -99,8 +99,7 @@ public final class BalsaStreams {
      * Like {@link #events(TypedClient, String, Class)}, but for a reader that stores each event's bookmark with its
      * results.
      *
-     * @param stored fetches that bookmark whenever this stream becomes active, and before events are confirmed; "0"
-     *     before the first. It must not block
+     * @param stored fetches that bookmark whenever this stream becomes active; "0" before the first. It must not block
      */
     public static <E> Source<EventDelivery<E>, NotUsed> events(
             TypedClient machine, String reader, Class<E> type, Supplier<? extends CompletionStage<String>> stored) {

@@ -5,6 +5,7 @@ import io.balsa.pekko.MachineActor.SubscribeToEvents;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -55,9 +56,9 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
     /** @param failure null when {@link #fetch} has a result */
     private record Fetched(Throwable failure) {}
 
-    private record Confirmed(int shard, long position) {
+    private record Confirmed(Bookmarks upTo) {
         Confirmed(Event<?> event) {
-            this(event.shard(), event.position());
+            this(event.bookmarks());
         }
     }
 

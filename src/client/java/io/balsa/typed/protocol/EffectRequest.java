@@ -49,9 +49,9 @@ public sealed interface EffectRequest {
     }
 
     /**
-     * Does {@link Confirm} for a reader whose program has stored an earlier position, because the events in between
-     * had no result. A {@link Register} with that position then goes on after these events. A state machine refuses it
-     * below format level 7.
+     * Does {@link Confirm} for a reader whose program has stored an earlier position, because it does not want the
+     * events in between. A {@link Register} with that position then goes on after these events. A state machine
+     * refuses it below format level 7.
      */
     record Pass(String reader, long position, long stored) implements EffectRequest {
         public Pass {

@@ -51,8 +51,8 @@ final class KeptEvents {
      *
      * @param isNew whether it has begun with the oldest event that was kept, and has confirmed none since
      * @param stuckAt the position of the event that it does not get past; 0 for none
-     * @param stored the position that its program has stored. The confirmed events after it had no result. From format
-     *     level 7 on it may be before the confirmed one
+     * @param stored the position that its program has stored. From format level 7 on, confirmed events of
+     *     unwanted kinds may follow it
      */
     record Cursor(Place confirmed, boolean isNew, long stuckAt, String problem, long stored) {
         Cursor(Place confirmed, boolean isNew) {
@@ -74,7 +74,7 @@ final class KeptEvents {
             return new Cursor(confirmed, isNew, stuckAt, problem, position);
         }
 
-        /** Returns whether the confirmed events after this position had no result, and there are some. */
+        /** Returns whether the confirmed events after this position were all unwanted, and there are some. */
         boolean hasPassed(long position) {
             return stored <= position && position < confirmed.position();
         }

@@ -4,7 +4,21 @@ import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.Connection;
+import io.balsa.client.LogSubscription;
 import io.balsa.coordination.EventReader;
+import io.balsa.coordination.ReaderInstance;
+import io.balsa.coordination.ReaderInstance.Start;
+import io.balsa.it.fixture.LogLines;
+import io.balsa.lock.LockProtocol;
+import io.balsa.model.LogEntry;
+import io.balsa.model.Payload;
+import io.balsa.threads.Log;
+import io.balsa.threads.Waits;
+import io.balsa.typed.protocol.EffectRequest;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import io.balsa.it.fixture.Auction;
 import io.balsa.it.fixture.Auction.Bid;
 import io.balsa.it.fixture.Auction.News;
@@ -26,7 +40,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +60,9 @@ final class SelectiveReaderIT {
     private final TypedClient group = TypedClient.of(NODE.cluster().client());
     private final TypedClient set = TypedClient.ofSet(NODE.cluster().client(), "lots");
     private final List<String> invoices = new CopyOnWriteArrayList<>();
+    private final List<News> handled = new CopyOnWriteArrayList<>();
     private final AtomicReference<String> stored = new AtomicReference<>("0");
+    private List<Raised> lastBids = List.of();
 
     @AfterEach
     void removeReader() {
@@ -54,19 +72,20 @@ final class SelectiveReaderIT {
 
     @Test
     void aHandlerStoresItsBookmarkOnlyWithItsResults() throws Exception {
-        survivesRestartsButNoLoss(set, News.class);
+        survivesRestartsButNoLoss(set, News.class, () -> handled.containsAll(lastBids));
     }
 
     @Test
-    void aReaderAsksForOneKindOfEvent() throws Exception {
-        survivesRestartsButNoLoss(group, Sold.class);
+    void aReaderAsksForOneKindOfEventAndKeepsNoOthers() throws Exception {
+        survivesRestartsButNoLoss(set, Sold.class, () -> join(set.readers()).kept() == 0);
     }
 
-    private void survivesRestartsButNoLoss(TypedClient lots, Class<? extends News> type) throws Exception {
-        run(lots, type, List.of());
-        run(lots, type, List.of("a"));
+    private void survivesRestartsButNoLoss(TypedClient lots, Class<? extends News> type, BooleanSupplier isThrough)
+            throws Exception {
+        run(lots, type, List.of(), isThrough);
+        run(lots, type, List.of("a"), isThrough);
         String backup = stored.get();
-        run(lots, type, List.of("b", "c"));
+        run(lots, type, List.of("b", "c"), isThrough);
         assertThat(invoices).containsExactlyInAnyOrder("a", "b", "c");
 
         stored.set(backup);
@@ -74,15 +93,30 @@ final class SelectiveReaderIT {
         assertThatThrownBy(() -> join(restored.whenStopped())).hasMessageContaining("its stored position is too old");
     }
 
-    private void run(TypedClient lots, Class<? extends News> type, List<String> sold) throws Exception {
+    private void run(TypedClient lots, Class<? extends News> type, List<String> sold, BooleanSupplier isThrough)
+            throws Exception {
         try (EventReader reader = EventReader.start(lots, READER, type, stored::get, this::invoice)) {
             Waiting.await("the reader", () -> !join(lots.readers()).readers().isEmpty());
             sold.forEach(lot -> join(lots.submit(new Sell(lot))));
-            List.of("a", "b", "c", "d").forEach(lot -> join(lots.submit(new Bid(lot))));
+            lastBids = Stream.of("a", "b", "c", "d")
+                    .map(lot -> new Raised(lot + sold.size()))
+                    .toList();
+            lastBids.forEach(bid -> join(lots.submit(new Bid(bid.lot()))));
             Waiting.await(
-                    "all confirmations",
-                    () -> join(lots.readers()).kept() == 0
+                    "all events",
+                    () -> (invoices.containsAll(sold) && isThrough.getAsBoolean())
                             || reader.whenStopped().toCompletableFuture().isDone());
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
+    @Test
+    void aHandlerThatStoresBarePositionsConfirmsThem() {
+        keepBids("a", "b");
+        EventReader.Handler<News> stores = event -> stored.set(Long.toString(event.position()));
+
+        try (EventReader reader = EventReader.start(group, READER, News.class, stored::get, stores)) {
+            NODE.cluster().await("the confirmation", () -> join(group.readers()).kept() == 0);
             assertThat(reader.whenStopped()).isNotDone();
         }
     }
@@ -92,6 +126,7 @@ final class SelectiveReaderIT {
             invoices.add(sold.lot());
             stored.set(event.bookmark());
         }
+        handled.add(event.value());
     }
 
     @Test
@@ -128,29 +163,11 @@ final class SelectiveReaderIT {
     }
 
     @Test
-    void aReaderThatIsClosedAmidQueuedEventsConfirmsThoseThatItHasHandled() {
-        keepBids("a", "b", "c");
-        CompletableFuture<EventReader> reader = new CompletableFuture<>();
-        EventReader.Handler<Raised> closesAtSecond = event -> {
-            if (event.value().lot().equals("b")) {
-                join(reader).close();
-            }
-        };
-
-        reader.complete(EventReader.start(group, READER, Raised.class, stored::get, closesAtSecond));
-
-        join(join(reader).whenStopped());
-        NODE.cluster().await("the confirmation", () -> join(group.readers()).kept() == 1);
-    }
-
-    @Test
     void aDatabaseThatHangsDoesNotKeepAClosedReaderElected() {
-        keepBids("a");
-        CompletableFuture<Void> handled = new CompletableFuture<>();
         CompletableFuture<Void> hangs = new CompletableFuture<>();
         CompletableFuture<String> answer = new CompletableFuture<>();
-        Callable<String> hanging = () -> handled.isDone() && hangs.complete(null) ? answer.get() : "0";
-        EventReader first = EventReader.start(group, READER, News.class, hanging, event -> handled.complete(null));
+        Callable<String> hanging = () -> hangs.complete(null) ? answer.get() : "0";
+        EventReader first = EventReader.start(group, READER, News.class, hanging, this::invoice);
         join(hangs);
 
         try (EventReader second = EventReader.start(group, READER, News.class, stored::get, this::invoice)) {
@@ -159,6 +176,42 @@ final class SelectiveReaderIT {
         } finally {
             answer.complete("0");
         }
+    }
+
+    @Test
+    void aStreamFinishesItsEventsBeforeItBeginsAtItsBookmarkAgain() throws Exception {
+        keepBids("a");
+        List.of("b", "c").forEach(lot -> join(group.submit(new Sell(lot))));
+        Start from = new Start.Stored(() -> CompletableFuture.completedFuture(stored.get()));
+        ReaderInstance<News> stream = new ReaderInstance<>(group, READER, News.class, from, new Log(EventReader.class));
+        try (LogLines log = new LogLines(EventReader.class)) {
+            stream.confirm(join(stream.next()).orElseThrow());
+            Event<News> inProgress = join(stream.next()).orElseThrow();
+            endLastElection();
+            log.await("has lost its session");
+
+            CompletionStage<Optional<Event<News>>> next = stream.next();
+            assertThat(Waits.uninterruptibly(next, Duration.ofSeconds(1))).isFalse();
+            invoice(inProgress);
+            stream.confirm(inProgress);
+
+            assertThat(join(next).orElseThrow().value()).isEqualTo(new Sold("c"));
+        } finally {
+            join(stream.close());
+        }
+    }
+
+    private void endLastElection() {
+        Connection client = NODE.cluster().client();
+        long newest = join(client.read(new EffectRequest.ListReaders().encode())).index();
+        List<LogEntry> entries = new ArrayList<>();
+        try (LogSubscription log = client.subscribe(1)) {
+            while (entries.size() < newest) {
+                entries.addAll(join(log.next(Waiting.LIMIT)));
+            }
+        }
+        entries.removeIf(entry -> entry.forMachine(LockProtocol.MACHINE).isEmpty());
+        join(client.closeSession(((Payload.Command) entries.get(entries.size() - 1).payload()).session()));
     }
 
     private void keepBids(String... lots) {
@@ -185,7 +238,7 @@ final class SelectiveReaderIT {
     private void sellAndBid(TypedClient lots, String lot) throws Exception {
         join(lots.submit(new Sell(lot)));
         join(lots.submit(new Bid(lot)));
-        try (EventReader reader = EventReader.start(lots, READER, News.class, stored::get, this::invoice)) {
+        try (EventReader reader = EventReader.start(lots, READER, Sold.class, stored::get, this::invoice)) {
             Waiting.await(lot, () -> join(lots.readers()).kept() <= 1);
             assertThat(reader.whenStopped()).isNotDone();
         }

@@ -85,7 +85,7 @@ final class EventsTest {
     }
 
     @Test
-    void aReaderGoesOnAfterEventsWithoutAResultAndOneThatHasLostAResultIsRefused() {
+    void aReaderGoesOnAfterUnwantedEventsAndOneThatHasLostAResultIsRefused() {
         replica.run("emit none; emit result; emit none; emit none; emit new");
         replica.send(new Register("database", 0));
         replica.send(new Pass("database", 1, 0));

@@ -23,6 +23,9 @@ final class EventModel {
 
     private final Map<String, Long> confirmed = new HashMap<>();
 
+    /** The oldest position at which each reader may begin again. Only unwanted events are confirmed after it. */
+    private final Map<String, Long> stored = new HashMap<>();
+
     /** The readers that have moved since they were added. For all others, 0 stands for the place where they began. */
     private final Set<String> moved = new HashSet<>();
 
@@ -52,15 +55,35 @@ final class EventModel {
     void onCommand(long index, EffectRequest command, byte[] reply) {
         ReaderReply expected = ReaderReply.of(Status.NO_READER, 0);
         if (command instanceof EffectRequest.Register register) {
-            expected = move(register.reader(), after(register.reader(), register.after()));
+            expected = register(register.reader(), register.after());
         } else if (command instanceof EffectRequest.Confirm confirm && confirmed.containsKey(confirm.reader())) {
             expected = move(confirm.reader(), Math.max(confirm.position(), confirmed.get(confirm.reader())));
+        } else if (command instanceof EffectRequest.Pass pass && confirmed.containsKey(pass.reader())) {
+            expected = pass(pass);
         } else if (command instanceof EffectRequest.RemoveReader remove && confirmed.remove(remove.reader()) != null) {
             moved.remove(remove.reader());
+            stored.remove(remove.reader());
             expected = ReaderReply.of(Status.DONE, 0);
         }
         release();
         require(expected, index, command, reply);
+    }
+
+    private ReaderReply register(String reader, long after) {
+        if (confirmed.containsKey(reader) && stored.get(reader) <= after && after < confirmed.get(reader)) {
+            stored.put(reader, after);
+            return ReaderReply.of(Status.DONE, confirmed.get(reader));
+        }
+        return move(reader, after(reader, after));
+    }
+
+    private ReaderReply pass(EffectRequest.Pass pass) {
+        long least = moved.contains(pass.reader()) ? stored.get(pass.reader()) : 0;
+        ReaderReply reply = move(pass.reader(), Math.max(pass.position(), confirmed.get(pass.reader())));
+        if (reply.status() == Status.DONE) {
+            stored.put(pass.reader(), Math.max(least, pass.stored()));
+        }
+        return reply;
     }
 
     private long after(String reader, long wanted) {
@@ -74,7 +97,9 @@ final class EventModel {
         if (reply.status() == Status.DONE) {
             if (position != confirmed.getOrDefault(reader, released)) {
                 moved.add(reader);
+                stored.remove(reader);
             }
+            stored.putIfAbsent(reader, position);
             confirmed.put(reader, position);
             hadReader = true;
         }

@@ -34,7 +34,10 @@ final class SimulatedReader {
     /** The position of the last event that it has handled under its present name. It outlives a crash. */
     private long handled = EffectRequest.CONFIRMED;
 
-    /** @param storesPosition whether it goes on after what it has handled, or after what it has confirmed */
+    /** The position of the last of those events that it wants, or at which it has begun. It outlives a crash too. */
+    private long stored = EffectRequest.CONFIRMED;
+
+    /** @param storesPosition whether it goes on after the last event that it wants, or after what it has confirmed */
     SimulatedReader(String program, String machine, boolean storesPosition, RecordedClient.Context context) {
         this.program = program;
         this.machine = machine;
@@ -89,15 +92,16 @@ final class SimulatedReader {
     }
 
     private void register() {
-        long after = storesPosition ? handled : EffectRequest.CONFIRMED;
-        submit(new EffectRequest.Register(name(), after), then(this::onRegistered, this::register));
+        long after = storesPosition ? stored : EffectRequest.CONFIRMED;
+        submit(new EffectRequest.Register(name(), after), then(this::onRegistered, storesPosition, this::register));
     }
 
     private void onRegistered(ReaderReply reply) {
-        if (handled == EffectRequest.CONFIRMED || (mayBeRemoved && !storesPosition) || mayBeNewAgain(handled)) {
+        if (handled == EffectRequest.CONFIRMED || (mayBeRemoved && !storesPosition) || mayBeNewAgain(stored)) {
             handled = Math.max(handled, reply.position());
+            stored = Math.max(stored, reply.position());
         }
-        if (storesPosition ? reply.position() != handled : reply.position() > handled) {
+        if (reply.position() > handled || (storesPosition && reply.position() < stored)) {
             throw new Violation(RULE, name() + " has handled " + handled + ", and goes on after " + reply.position());
         }
         read(reply.position());
@@ -110,43 +114,58 @@ final class SimulatedReader {
 
     private void read(long after) {
         byte[] query = new EffectRequest.ReadEvents(name(), after, 0).encode();
-        process.orElseThrow().await(machine, query, random, then(page -> onPage(after, page), () -> read(after)));
+        process.orElseThrow().await(machine, query, random, then(page -> onPage(after, page), false, () -> read(after)));
     }
 
     private void onPage(long after, ReaderReply page) {
         long position = mayBeNewAgain(after) ? page.position() : after;
+        stored = position > after ? Math.max(stored, position) : stored;
         for (ReaderReply.Part event : page.events()) {
             if (event.position() != ++position) {
                 throw new Violation(RULE, name() + " has got position " + event.position() + " for " + position);
             }
+            stored = wants(position) ? Math.max(stored, position) : stored;
         }
         handled = Math.max(handled, position);
         if (position > after && random.nextBoolean()) {
-            submit(new EffectRequest.Confirm(name(), position), reply -> {});
+            submit(
+                    position > stored
+                            ? new EffectRequest.Pass(name(), position, stored)
+                            : new EffectRequest.Confirm(name(), position),
+                    reply -> {});
         }
         read(position);
     }
 
+    private boolean wants(long position) {
+        return !storesPosition || position % 4 < 2;
+    }
+
     /** A late confirmation of a process that has crashed may overtake the next one, which has begun further back. */
-    private void onRefusal(ReaderReply reply) {
+    private void onRefusal(ReaderReply reply, boolean isOwnPosition) {
         if (mayBeRemoved && reply.status() != Status.UNKNOWN_POSITION) {
             names++;
             mayBeRemoved = false;
             handled = EffectRequest.CONFIRMED;
-        } else if (storesPosition || reply.status() != Status.REMOVED || reply.position() > handled) {
+            stored = EffectRequest.CONFIRMED;
+        } else if (isOwnPosition || reply.status() != Status.REMOVED || reply.position() > handled) {
             throw new Violation(RULE, name() + " has handled " + handled + ", and is refused with " + reply);
         }
         register();
     }
 
-    /** @param again runs when there is no reply, or the version that runs has no events yet */
-    private Consumer<Optional<byte[]>> then(Consumer<ReaderReply> onDone, Runnable again) {
+    /**
+     * @param isOwnPosition whether the request has the stored position, which the cluster must accept
+     * @param again runs when there is no reply, or the version that runs has no events yet
+     */
+    private Consumer<Optional<byte[]>> then(Consumer<ReaderReply> onDone, boolean isOwnPosition, Runnable again) {
+        Consumer<ReaderReply> onRefused = reply -> onRefusal(reply, isOwnPosition);
         RecordedClient sender = process.orElseThrow();
         return outcome -> sender.later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> outcome.flatMap(
                         SimulatedReader::decode)
                 .ifPresentOrElse(
                         reply -> {
-                            Consumer<ReaderReply> next = reply.status() == Status.DONE ? onDone : this::onRefusal;
+                            Consumer<ReaderReply> next = reply.status() == Status.DONE ? onDone : onRefused;
                             next.accept(reply);
                         },
                         again));

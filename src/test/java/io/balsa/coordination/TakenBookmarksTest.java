@@ -1,0 +1,79 @@
+package io.balsa.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.typed.Event;
+import io.balsa.typed.protocol.Bookmarks;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** How far a reader with a stored bookmark confirms. */
+final class TakenBookmarksTest {
+    private final AtomicInteger warnings = new AtomicInteger();
+    private final TakenBookmarks taken = new TakenBookmarks(warnings::incrementAndGet);
+
+    @Test
+    void aBookmarkCountsWhenItIsTakenAndItsEventIsHandled() {
+        assertThat(taken.onTaken(at("1,0"), false)).isFalse();
+        assertThat(taken.onTaken(at("2,1"), false)).isFalse();
+
+        assertThat(taken.onHandled(at("1,1"))).isTrue();
+        assertThat(taken.confirmable()).isEqualTo(at("1,0"));
+        assertThat(taken.onHandled(at("3,1"))).isTrue();
+        assertThat(taken.confirmable()).isEqualTo(at("2,1"));
+        assertThat(taken.holdsEvents()).isTrue();
+
+        assertThat(taken.onTaken(at("3,1"), false)).isTrue();
+        assertThat(taken.holdsEvents()).isFalse();
+    }
+
+    @Test
+    void aBookmarkOfAFailedAttemptDoesNotCount() {
+        taken.onTaken(at("1"), false);
+
+        taken.clear();
+
+        assertThat(taken.onHandled(at("1"))).isFalse();
+    }
+
+    @Test
+    void aPositionCountsOnlyUntilTheProgramHasUsedABookmark() {
+        taken.onFetched(at("1"));
+        taken.onTaken(at("2"), true);
+        assertThat(taken.onHandled(at("2"))).isTrue();
+
+        taken.onFetched(at("2@242674583658282"));
+        taken.onTaken(at("3"), true);
+        assertThat(taken.onHandled(at("3"))).isFalse();
+    }
+
+    @Test
+    void tooManyEventsInARowAreConfirmedWithOneWarning() {
+        int most = TakenBookmarks.MOST_HELD;
+
+        assertThat(IntStream.rangeClosed(1, most + 2).filter(position -> taken.onHandled(at("" + position))))
+                .containsExactly(most + 1, most + 2);
+        assertThat(warnings).hasValue(1);
+
+        taken.onTaken(at("" + (most + 3)), false);
+        assertThat(taken.onHandled(at("" + (most + 3)))).isTrue();
+        assertThat(taken.onHandled(at("" + (most + 4)))).isFalse();
+    }
+
+    @Test
+    void theObserverOfAnEventIsNeitherPrintedNorSerialized() throws Exception {
+        Event<String> event = new Event<>(1, 2, 3, 4, "a").observedBy((same, isPosition) -> {});
+        ObjectMapper json = new ObjectMapper();
+
+        String text = json.writeValueAsString(event);
+
+        assertThat(text + event).doesNotContain("observer");
+        assertThat(json.readValue(text, Event.class).bookmark()).isEqualTo("1");
+    }
+
+    private static Bookmarks at(String text) {
+        return Bookmarks.parse(text);
+    }
+}
