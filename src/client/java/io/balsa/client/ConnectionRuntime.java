@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.InternalApi;
+import io.balsa.config.ClientSettings;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
@@ -71,6 +72,7 @@ public final class ConnectionRuntime {
     static Connection owning(Transport transport, RequestQueue requestQueue) {
         Connection connection = borrowing(transport, requestQueue).runtime().forProgram();
         transport.ended().thenRun(connection.runtime()::endRequests);
+        connection.runtime().shards.endIfOwnSetIsRemoved(connection.runtime());
         return connection;
     }
 
@@ -197,14 +199,19 @@ public final class ConnectionRuntime {
      * Returns a new connection to a shard, which ends with this client. Its stages complete on the client's thread.
      */
     public Connection ofShard(Target shard, ShardSet set) {
-        RequestQueue queue =
-                requestQueue.forShard(shard, ShardConnections.dividedBy(requestQueue.settings(), set.count()));
+        ConnectionRuntime child = ofGroup(shard, ShardConnections.dividedBy(requestQueue.settings(), set.count()));
+        shards.endIfRemoved(this, set.name(), child.requestQueue.outages());
+        return child.connection;
+    }
+
+    /** Returns a new client of another group, which ends with this one. */
+    ConnectionRuntime ofGroup(Target group, ClientSettings settings) {
+        RequestQueue queue = requestQueue.forShard(group, settings);
         ConnectionRuntime child =
-                borrowing(transport.forShard(shard, queue), queue).runtime();
-        shards.endIfRemoved(this, set, queue.outages());
+                borrowing(transport.forShard(group, queue), queue).runtime();
         child.transport.ended().thenRun(child::endRequests);
         futures.addListener(child::abort);
-        return child.connection;
+        return child;
     }
 
     /** Closes the connections of {@link Connection#shards}, while the client can still close their sessions. */
@@ -290,6 +297,11 @@ public final class ConnectionRuntime {
     /** Returns the sessions and subscriptions that end when this connection is closed. */
     PendingFutures lifetime() {
         return shared.orElse(futures);
+    }
+
+    /** Says that something waits although the cluster answers. If that is repeated for long, the client logs it. */
+    public void reportOutage(String reason) {
+        requestQueue.reportOutage(reason);
     }
 
     /** Returns the full addresses of some nodes. */

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * What a client does about requests and subscriptions that wait for a leader in vain. Watches, readers, candidates and
  * all others that ask again do so through their client, so only this class logs a long outage, and has the client of a
- * shard find out whether its set still exists. The transport reports one at a time; any thread may call the rest.
+ * shard find out whether its set still exists. Thread-safe.
  */
 final class Outages {
     private static final Log LOG = new Log(Connection.class);
@@ -48,9 +48,13 @@ final class Outages {
 
     /** Notes that something waits for a server or a leader now. The time is that of the client, in nanoseconds. */
     void report(long now, Supplier<String> reason) {
-        if (removal.isPresent()) {
-            return;
+        if (removal.isEmpty()) {
+            warnIfDue(now, reason);
+            removalCheck.run();
         }
+    }
+
+    private synchronized void warnIfDue(long now, Supplier<String> reason) {
         if (!hasBegun || now - last > OVER_AFTER) {
             hasBegun = true;
             since = now;
@@ -60,12 +64,11 @@ final class Outages {
         if (now - nextWarning >= 0) {
             nextWarning = now + BETWEEN_WARNINGS;
             subject.ifPresent(name -> LOG.warn(
-                    "{} has not served this client for {} s: {}. Watches, readers and candidates wait for it;"
-                            + " client.sh diagnose says more",
+                    "{} has not served this client for {} s: {}. Watches, readers, subscribers and candidates"
+                            + " wait for it; client.sh diagnose says more",
                     name,
                     Duration.ofNanos(now - since).toSeconds(),
                     reason.get()));
         }
-        removalCheck.run();
     }
 }

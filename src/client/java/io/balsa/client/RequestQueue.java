@@ -186,6 +186,10 @@ public final class RequestQueue {
         }
     }
 
+    void reportOutage(String reason) {
+        outages.report(nanos.getAsLong(), () -> reason);
+    }
+
     Outages outages() {
         return outages;
     }

@@ -52,8 +52,10 @@ final class ShardConnections {
                             sets.computeIfAbsent(name, first -> connect(parent, newest.cluster(), set)));
                 }
             }
+            UnavailableException missing = UnavailableException.noSuchSet(name);
+            parent.reportOutage(missing.getMessage());
             if (System.nanoTime() - deadline >= 0) {
-                throw UnavailableException.noSuchSet(name);
+                throw missing;
             }
             return TimerThread.pause(PAUSE).thenCompose(later -> open(parent, name, deadline));
         });
@@ -63,8 +65,8 @@ final class ShardConnections {
      * Lets the client of a shard end its requests if its set was removed. The nodes answer for such a shard as for one
      * that is down, so the main group is asked while a shard does not answer: once a second for all shards together.
      */
-    void endIfRemoved(ConnectionRuntime parent, ShardSet set, Outages ofShard) {
-        clients.put(ofShard, set.name());
+    void endIfRemoved(ConnectionRuntime parent, String set, Outages ofShard) {
+        clients.put(ofShard, set);
         ofShard.checkRemovalWith(() -> {
             if (System.nanoTime() - checkedAt >= BETWEEN_CHECKS && !isChecking.getAndSet(true)) {
                 parent.survey(BRIEFLY)
@@ -75,6 +77,21 @@ final class ShardConnections {
                         });
             }
         });
+    }
+
+    /**
+     * Does {@link #endIfRemoved} if a program has opened its client on a shard. The first outage opens a client of the
+     * main group, which is the one that a node takes a target without a group for.
+     */
+    void endIfOwnSetIsRemoved(ConnectionRuntime client) {
+        RequestQueue queue = client.requestQueue();
+        AtomicBoolean isOpen = new AtomicBoolean();
+        queue.outages().checkRemovalWith(() -> client.shard().ifPresent(group -> {
+            if (!isOpen.getAndSet(true)) {
+                ConnectionRuntime main = client.ofGroup(new Target(queue.target().cluster(), ""), queue.settings());
+                endIfRemoved(main, group.substring(0, group.lastIndexOf('-')), queue.outages());
+            }
+        }));
     }
 
     private void endRemoved(Collection<AdminReply.Status> answers) {

@@ -53,6 +53,8 @@ final class GroupWatch {
     /** Whether the log has a line about one of those failures. */
     private boolean logged;
 
+    private boolean hasValues;
+
     GroupWatch(Watch watch, KeyClient keys, Context.Group group, Watch.Range range) {
         this.watch = watch;
         this.keys = keys;
@@ -129,6 +131,10 @@ final class GroupWatch {
         }
         after = page.next();
         generation = page.generation();
+        if (!hasValues) {
+            hasValues = true;
+            watch.onCurrentValues();
+        }
         return page.gap() || !page.changes().isEmpty();
     }
 

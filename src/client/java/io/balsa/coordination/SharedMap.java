@@ -206,7 +206,10 @@ public final class SharedMap {
         return Watch.start(keys, range(key), listener);
     }
 
-    /** Asynchronous version of {@link #watch}. The stage completes when that method would return. */
+    /**
+     * Asynchronous version of {@link #watch}. The stage completes when the listener has received the current value, so
+     * it waits through an outage. Cancel it to end the watch before that.
+     */
     public CompletionStage<Watch> watchAsync(String key, Consumer<Change> listener) {
         return Watch.startAsync(keys, range(key), listener);
     }

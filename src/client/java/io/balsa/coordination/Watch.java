@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -42,7 +43,11 @@ public final class Watch implements AutoCloseable {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private final AtomicBoolean beganInOutage = new AtomicBoolean();
-    private final AtomicBoolean hasReportedMissingSet = new AtomicBoolean();
+
+    /** Completes when the listener has got the current values of all groups, and fails if the watch ends before. */
+    private final CompletableFuture<Watch> current = new CompletableFuture<>();
+
+    private final AtomicInteger groupsWithoutValues = new AtomicInteger();
 
     /** Guards the fields below. The monitor of this object is not used, because the program could hold it. */
     private final Object lock = new Object();
@@ -87,7 +92,7 @@ public final class Watch implements AutoCloseable {
         return Operation.revocable(
                         keys.context().ofProgram(),
                         () -> new Operation.Begun<>(
-                                watch.readPresent().thenApplyAsync(watch::begin, THREADS), watch::end))
+                                watch.readPresent().thenApplyAsync(watch::begin, THREADS).thenCompose(begun -> watch.current), watch::end))
                 .start();
     }
 
@@ -124,6 +129,7 @@ public final class Watch implements AutoCloseable {
      */
     private CompletionStage<?> end() {
         keys.context().remove(activity);
+        current.completeExceptionally(new UnavailableException("the watch has ended before it had the current values"));
         synchronized (lock) {
             closed = true;
             stopped.complete(null);
@@ -134,6 +140,7 @@ public final class Watch implements AutoCloseable {
 
     /** Ends the watch because it can never get changes again. */
     void fail(RuntimeException cause) {
+        current.completeExceptionally(cause);
         if (stopped.completeExceptionally(cause)) {
             LOG.error("the watch of {} has ended", range.key(), cause);
         }
@@ -158,7 +165,18 @@ public final class Watch implements AutoCloseable {
                 .groups()
                 .send(all -> CompletableFuture.completedFuture(
                         (range.prefix() ? all.ofPrefix(key) : PerShard.single(all.ofName(key)))
-                                .map(group -> new GroupWatch(this, keys, group, range))));
+                                .map(group -> new GroupWatch(this, keys, group, range))))
+                .thenApply(all -> {
+                    groupsWithoutValues.set(all.count());
+                    return all;
+                });
+    }
+
+    /** Notes that the listener has got the current values of one more group. */
+    void onCurrentValues() {
+        if (groupsWithoutValues.decrementAndGet() == 0) {
+            current.complete(this);
+        }
     }
 
     /** Returns the value if the start has failed for an outage, and throws any other failure. */
@@ -210,12 +228,6 @@ public final class Watch implements AutoCloseable {
             } else if (Operation.isFinal(failure)) {
                 fail(Operation.unchecked(failure));
             } else {
-                if (lacksSet(failure) && !hasReportedMissingSet.getAndSet(true)) {
-                    LOG.warn(
-                            "the watch of {} still waits: {}",
-                            range.key(),
-                            Operation.unchecked(failure).getMessage());
-                }
                 keys.context().connection().runtime().pause(BETWEEN_SEARCHES).thenRun(this::searchGroups);
             }
         });

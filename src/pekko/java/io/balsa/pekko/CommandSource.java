@@ -62,9 +62,9 @@ final class CommandSource {
         CommandFormat<C> format = CommandFormat.of(client, type);
         Connection connection = client.connection();
         Source<PerShard<Connection>, NotUsed> groups = BalsaStreams.resource(
-                        () -> new Outage(connection),
-                        outage -> outage.attempt(client.groupConnections().thenApply(List::of)),
-                        outage -> {})
+                        () -> client,
+                        own -> Attempts.of(connection, own.groupConnections().thenApply(List::of)),
+                        own -> {})
                 .mapConcat(found -> found)
                 .take(1);
         return BalsaStreams.stopping(groups.flatMapConcat(all -> merged(all, format, after)), connection);

@@ -31,7 +31,6 @@ final class GroupCommands {
     private final Connection connection;
     private final String name;
     private final CommandFormat<?> format;
-    private final Outage outage;
 
     /** Entries that have arrived and are not returned yet: at most one block of the log subscription. */
     private final Deque<LogEntry> unchecked = new ArrayDeque<>();
@@ -62,7 +61,6 @@ final class GroupCommands {
         this.connection = connection;
         this.name = name;
         this.format = format;
-        this.outage = new Outage(connection);
         this.seeksOldest = after.position() < 0;
         this.comparesBookmark = after.hasSource() && after.position() > 0;
         this.reached = seeksOldest ? bare(0) : after;
@@ -70,7 +68,7 @@ final class GroupCommands {
 
     /** Returns the next entries, which may be none, or nothing when the program has closed the connection. */
     CompletionStage<Optional<List<Entry>>> next() {
-        return outage.attempt(Replies.begin(this::step));
+        return Attempts.of(connection, Replies.begin(this::step));
     }
 
     private synchronized CompletionStage<List<Entry>> step() {
@@ -106,7 +104,11 @@ final class GroupCommands {
     /** If an earlier leader has answered, the cluster is being upgraded, and the subscription waits for that. */
     private RuntimeException tooOld() {
         String reason = "the leader is too old to serve a subscriber: upgrade all nodes to 1.3.0";
-        return applied.isPresent() ? new UnavailableException(reason) : refused(reason);
+        if (applied.isEmpty()) {
+            return refused(reason);
+        }
+        connection.runtime().reportOutage(reason);
+        return new UnavailableException(reason);
     }
 
     private void requireMachine(AppliedCommands answer) {

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** How a watch begins in an outage, and how it ends. */
@@ -28,6 +32,25 @@ final class WatchLifetimeTest extends TwoPrograms {
         assertThat(seen).succeedsWithin(LONG).isEqualTo("before");
         watch.close();
         assertThat(watch.whenStopped()).succeedsWithin(LONG);
+    }
+
+    @Test
+    void theStageOfAWatchCompletesOnlyWithTheCurrentValues() {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        AtomicInteger attempts = new AtomicInteger();
+        map.put("k", "before");
+        cluster.intercept(request -> {
+            boolean isDown = attempts.incrementAndGet() < 3;
+            if (isDown) {
+                request.answer().accept(new Outcome.Unavailable<>("no leader is known"));
+            }
+            return isDown;
+        });
+
+        CompletionStage<List<String>> atStart =
+                map.watchAllAsync(change -> seen.add(change.key())).thenApply(watch -> List.copyOf(seen));
+
+        assertThat(atStart).succeedsWithin(LONG).isEqualTo(List.of("k"));
     }
 
     @Test

@@ -13,6 +13,15 @@ import io.balsa.client.RefusedException;
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.EventReader;
+import io.balsa.coordination.Watch;
+import io.balsa.pekko.BalsaStreams;
+import io.balsa.pekko.CommandDelivery;
+import io.balsa.pekko.EventDelivery;
+import io.balsa.pekko.MachineActor;
+import io.balsa.pekko.SubscribeToCommands;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 import io.balsa.it.fixture.Auction;
 import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.EachClientKind;
@@ -62,6 +71,53 @@ final class RemovedSetIT {
             try (Connection later = kind.open(cluster)) {
                 assertIsRefused(later.shards("lots"));
             }
+        }
+    }
+
+    @EachClientKind
+    void aConnectionToOneShardEndsWithTheCauseToo(ClientKind kind) throws Exception {
+        Waiting.served(TypedClient.ofSet(cluster.client(), "lots")::readers);
+        List<String> node = List.of(kind.endpoint(cluster.nodes().get(0)));
+        Target target = new Target(cluster.config().getString("raft.cluster-id"), "lots-1");
+        try (Connection shard = Connection.open(node, target, cluster.config());
+                Coordination shared = Coordination.of(shard)) {
+            Watch watch = shared.map("m").watchAll(change -> {});
+            EventReader reader = EventReader.start(TypedClient.of(shard), "mail", Auction.News.class, event -> {});
+            Waiting.await("the term", reader::isActive);
+
+            join(cluster.client().admin().removeSet("lots", true));
+
+            assertIsRefused(watch.whenStopped());
+            assertIsRefused(reader.whenStopped());
+            assertIsRefused(TypedClient.of(shard).readers());
+        }
+        try (Connection later = Connection.open(node, target, cluster.config())) {
+            assertIsRefused(TypedClient.of(later).readers());
+        }
+    }
+
+    @EachClientKind
+    void subscribersEndWithTheCause(ClientKind kind) throws Exception {
+        ActorTestKit kit = ActorTestKit.create();
+        try (Connection client = kind.open(cluster)) {
+            TypedClient lots = TypedClient.ofSet(client, "lots");
+            Waiting.served(() -> lots.submit(new Auction.Bid("a")));
+            TestProbe<CommandDelivery<Auction.Bid>> commands = kit.createTestProbe();
+            TestProbe<EventDelivery<Auction.News>> events = kit.createTestProbe();
+            ActorRef<MachineActor.Request> actor = kit.spawn(MachineActor.create(lots));
+            actor.tell(new SubscribeToCommands<>(Auction.Bid.class, commands.getRef()).after("0"));
+            actor.tell(new MachineActor.SubscribeToEvents<>("mail", Auction.News.class, events.getRef()));
+            commands.receiveMessage(Waiting.LIMIT).confirm();
+            events.receiveMessage(Waiting.LIMIT).confirm();
+
+            join(cluster.client().admin().removeSet("lots", true));
+
+            assertThatThrownBy(commands.receiveMessage(Waiting.LIMIT)::committed).hasMessageContaining(CAUSE);
+            assertThatThrownBy(events.receiveMessage(Waiting.LIMIT)::value).hasMessageContaining(CAUSE);
+            assertIsRefused(BalsaStreams.commands(lots, Auction.Bid.class).run(kit.system()));
+            assertIsRefused(BalsaStreams.events(lots, "mail", Auction.News.class).run(kit.system()));
+        } finally {
+            kit.shutdownTestKit();
         }
     }
 

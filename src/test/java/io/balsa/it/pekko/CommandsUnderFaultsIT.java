@@ -85,7 +85,7 @@ final class CommandsUnderFaultsIT {
     @Test
     void aSubscriberWaitsForItsClusterAndEndsSilentlyWithItsConnection() throws Exception {
         try (TestCluster cluster = single().start();
-                LogLines log = new LogLines(Balsa.class)) {
+                LogLines log = new LogLines(Connection.class)) {
             join(increment(cluster.client(), 1));
             TestNode node = cluster.leader();
             node.crash();
@@ -95,7 +95,7 @@ final class CommandsUnderFaultsIT {
                     ConfigFactory.parseString("raft.client.timeout = 1 s").withFallback(cluster.config()))) {
                 kit.spawn(KeyValueActor.create(hasty)).tell(fromOldest());
                 stream = BalsaStreams.commands(hasty, Increment.class).run(kit.system());
-                log.await("waits for the cluster");
+                log.await("has not served this client");
                 node.restart();
                 expect(1);
             }
