@@ -22,12 +22,18 @@ public record OwnKeys(ShardSet set, int shard) {
     }
 
     /**
-     * Returns whether the {@linkplain ShardSet#tagIn tag} of a name belongs to another shard. A name without a tag may
-     * be in any shard, because a program may choose the shard by a routing key that is not in the name.
+     * Returns whether a name begins with the {@linkplain ShardSet#tagIn tag} of another shard and a slash. Any other
+     * name may be in any shard: a program may choose the shard by a routing key that is not in the name, and braces may
+     * then be mere text, as in {@code /users/{id}}.
      */
     public boolean excludes(byte[] name) {
-        Optional<byte[]> tag = ShardSet.tagIn(name);
-        return tag.isPresent() && set.shardOf(tag.get()) != shard;
+        if (name.length == 0 || name[0] != '{') {
+            return false;
+        }
+        return ShardSet.tagIn(name)
+                .filter(tag -> tag.length + 2 < name.length && name[tag.length + 2] == '/')
+                .filter(tag -> set.shardOf(tag) != shard)
+                .isPresent();
     }
 
     public String group() {

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.Verdict;
 import java.io.IOException;
 import java.util.Map;
@@ -86,13 +87,14 @@ final class RecordFormats {
     }
 
     /**
-     * Returns nothing for the bytes of another record.
+     * Reads a command of the log as the replicas have. Returns nothing for the bytes of another record.
      *
      * @throws IllegalArgumentException when they have the name of one of these records, but cannot be read
      */
     Optional<Object> decodeIfKnown(byte[] bytes) {
         try {
-            return byName.containsKey(RequestFormat.nameIn(bytes)) ? Optional.of(decode(bytes)) : Optional.empty();
+            Known known = byName.get(RequestFormat.nameIn(bytes));
+            return known == null ? Optional.empty() : Optional.of(known.format().decode(bytes, NameLookup.AS_WRITTEN));
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(
                     String.valueOf(unreadable.getMessage()).lines().findFirst().orElse(""), unreadable);

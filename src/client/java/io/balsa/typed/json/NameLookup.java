@@ -11,7 +11,7 @@ public enum NameLookup {
     /** The JDK of this process decides. That is for queries, and for commands below format level 7. */
     HOST,
 
-    /** A time keeps the offset and the zone with which it was written. That is for states, timers, events, replies. */
+    /** A time keeps the offset and the zone with which it was written. That is for stored values and subscribers. */
     AS_WRITTEN,
 
     /** As written, but only the {@link ListedNames} are accepted. That is for commands from format level 7 on. */

@@ -21,6 +21,7 @@ import io.balsa.pekko.BalsaStreams;
 import io.balsa.pekko.EventDelivery;
 import io.balsa.pekko.MachineActor;
 import io.balsa.protocol.SessionList;
+import io.balsa.lock.LockProtocol;
 import io.balsa.testkit.TestCluster;
 import io.balsa.typed.Event;
 import io.balsa.typed.EventSubscription;
@@ -163,6 +164,8 @@ final class TypedSetIT {
             assertRefused(ofAnn.submit(new Deposit(other, 1)), "belongs to " + cluster.shardOf("wallets", other));
             assertRefused(ofAnn.read(new Wallets.Balance(other)), "TypedClient.ofSet");
             assertRefused(TypedClient.of(client).submit(new Deposit("ann", 1)), "has reached the key-value store");
+            assertRefused(
+                    TypedClient.of(client.machine(LockProtocol.MACHINE)).submit(new Deposit("ann", 1)), "or the locks");
             assertThat(join(ofAnn.submit(new Deposit("ann", 5)))).isEqualTo(5);
             assertThat(join(set.readAll(new Total()))).containsExactlyInAnyOrder(0L, 0L, 5L);
             assertThat(join(set.readAll(new Wallets.Balance("ann")))).containsExactlyInAnyOrder(0L, 0L, 5L);

@@ -167,16 +167,26 @@ final class OwnKeysTest {
     }
 
     @Test
+    void bracesThatMayBeMereTextAreAcceptedInAnyShard() throws Exception {
+        configure(KEYS);
+
+        for (String form : List.of("/users/{%s}", "/users/{%s}/orders", "{%s}", "{%s}.json")) {
+            KvCommand put = new KvCommand.Put(bytes(form.formatted(FOREIGN)), bytes("1"));
+            assertThat(apply(put).isOk()).as(form).isTrue();
+        }
+    }
+
+    @Test
     void aLockWithAForeignTagIsGrantedOnlyToItsOldOwner() throws Exception {
         LockMachine locks = new LockMachine();
-        acquire(locks, "{" + FOREIGN + "}", 1);
+        acquire(locks, "{" + FOREIGN + "}/job", 1);
 
         locks.ownKeys(KEYS);
 
-        assertThat(acquire(locks, "{" + FOREIGN + "}", 2)).isEqualTo(LockReply.FOREIGN_TAG);
+        assertThat(acquire(locks, "{" + FOREIGN + "}/job", 2)).isEqualTo(LockReply.FOREIGN_TAG);
         assertThat(List.of(
-                        acquire(locks, "{" + FOREIGN + "}", 1),
-                        acquire(locks, "{" + OWN + "}", 2),
+                        acquire(locks, "{" + FOREIGN + "}/job", 1),
+                        acquire(locks, "{" + OWN + "}/job", 2),
                         acquire(locks, FOREIGN, 2)))
                 .allMatch(reply -> reply.status() == LockReply.Status.GRANTED);
     }

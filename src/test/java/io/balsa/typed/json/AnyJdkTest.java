@@ -353,6 +353,14 @@ final class AnyJdkTest {
     }
 
     @Test
+    void aSubscriberGetsTheTimeThatTheReplicasHaveApplied() {
+        try (TestCluster cluster = TestCluster.of(Meetings::new).nodes(1).start()) {
+            assertThat(TypedClient.of(cluster.client()).commandDecoder(Book.class).apply(book(BY_OTHER_RULES)))
+                    .hasToString("Optional[Book[at=2020-07-01T12:00+01:00[Europe/Berlin]]]");
+        }
+    }
+
+    @Test
     void aProgramLearnsWhichNameIsRefused() {
         try (TestCluster cluster = TestCluster.of(Meetings::new).nodes(1).start()) {
             assertThatThrownBy(() -> join(TypedClient.of(cluster.client()).submit(recordIn(NEW_ZONE))))
