@@ -66,8 +66,8 @@ public final class EventReader implements AutoCloseable {
      * events after the last bookmark that it has taken, and it gets them again after a restart.
      *
      * @param stored returns the stored bookmark; null or "0" before the first. It is called whenever this instance
-     *     becomes active, and after each failure, but never while the handler runs. It may block and throw, as the
-     *     handler may
+     *     becomes active, after each failure, and once when a handler that has never taken a bookmark is idle. Delivery
+     *     then resumes at its result. It never runs beside the handler, and may block and throw, as the handler may
      */
     public static <E> EventReader start(
             TypedClient machine, String reader, Class<E> type, Callable<String> stored, Handler<E> handler) {

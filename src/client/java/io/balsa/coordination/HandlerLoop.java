@@ -136,7 +136,7 @@ final class HandlerLoop<E> {
         Optional<Throwable> failure = leaveHandler(event, call(event));
         failing.remove(NO_SHARD);
         if (failure.isPresent() && !closing.isDone()) {
-            reportIfRepeated(event.shard(), event.position(), "its handler", failure.get());
+            reportIfRepeated(event.shard(), ReaderInstance.positionOf(event), "its handler", failure.get());
             pauseAfter(event.shard(), "on the event at " + instance.placeOf(event), failure.get());
         }
     }

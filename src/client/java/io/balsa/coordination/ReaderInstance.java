@@ -40,6 +40,7 @@ public final class ReaderInstance<E> {
 
     private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
     private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration IDLE = Duration.ofSeconds(5);
     private static final Duration ABRUPT_DRAIN = Duration.ofSeconds(2);
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
 
@@ -156,7 +157,7 @@ public final class ReaderInstance<E> {
         } else if (!isSubscribed) {
             continueAfter(subscribeAgain(), result);
         } else if (fetched.isEmpty()) {
-            continueAfter(events.next(WAIT).thenAccept(this::onFetched), result);
+            continueAfter(events.next(taken.isHabitInDoubt() ? IDLE : WAIT).thenAccept(this::onFetched), result);
         } else {
             result.complete(Optional.of(handOut(fetched.remove())));
         }
@@ -175,7 +176,11 @@ public final class ReaderInstance<E> {
         if (event.position() <= confirmed.in(event.shard()).position()) { // it was rewound, or has another source
             confirmed = NOTHING;
         }
-        return registersAtOnce ? event : event.observedBy(this::onTaken);
+        if (registersAtOnce) {
+            return event;
+        }
+        taken.onHandedOut(event.bookmarks());
+        return event.observedBy(this::onTaken);
     }
 
     private void forgetHandedOut() {
@@ -232,9 +237,11 @@ public final class ReaderInstance<E> {
     /** Events that are held come again, with all later ones. So a stream first finishes those that it is handling. */
     private CompletionStage<Void> subscribeBy(long deadline) {
         Bookmarks handled = confirmed;
-        return taken.holdsEvents() && handled.areBehind(handedOut) && !closed && System.nanoTime() - deadline < 0
-                ? connection.runtime().pause(BETWEEN_CHECKS).thenCompose(over -> subscribeBy(deadline))
-                : start.get().thenAccept(after -> subscribe(after, handled));
+        if (taken.holdsEvents() && handled.areBehind(handedOut) && !closed && System.nanoTime() - deadline < 0) {
+            return connection.runtime().pause(BETWEEN_CHECKS).thenCompose(over -> subscribeBy(deadline));
+        }
+        taken.onFetching();
+        return start.get().thenAccept(after -> subscribe(after, handled));
     }
 
     /** @param handled what the program had confirmed before it fetched its bookmark */
@@ -258,6 +265,9 @@ public final class ReaderInstance<E> {
         failures.onAnswer();
         wasRegistered = true;
         refusedAt = Bookmarks.CONFIRMED;
+        if (some.isEmpty() && !confirmed.areBehind(handedOut) && taken.onIdle()) {
+            isSubscribed = false;
+        }
         boolean isConfirmationLost = false;
         for (Event<E> event : some) {
             failures.onEvents();
@@ -406,8 +416,13 @@ public final class ReaderInstance<E> {
 
     /** Returns the words with which an operator finds an event. */
     public String placeOf(Event<E> event) {
-        return "position " + event.bookmarks().in(event.shard()).position()
+        return "position " + positionOf(event)
                 + client.set().map(set -> " of " + set + "-" + event.shard()).orElse("");
+    }
+
+    /** Unlike {@link Event#position}, this does not count as the program's taking it. */
+    static long positionOf(Event<?> event) {
+        return event.bookmarks().in(event.shard()).position();
     }
 
     public CompletionStage<?> whenClosed() {

@@ -7,12 +7,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Decides how far a reader with a stored bookmark confirms. A program cannot have stored a bookmark that it has not
- * taken from its event. The events after the last one that it has taken had no result, or their results are not
- * committed yet. So they stay in the cluster, and the program gets them again when it begins at its bookmark.
+ * Decides how far a reader with a stored bookmark confirms. The events after the last bookmark that the program has
+ * taken had no result, or their results are not committed yet. So they stay in the cluster, and the program gets them
+ * again when it begins at its bookmark. Fetching the stored bookmark would not tell those two cases apart, and may roll
+ * back the program's transaction.
  *
- * <p>Fetching the stored bookmark would not tell those two cases apart, and may roll back the program's transaction.
- * Thread-safe.
+ * <p>A program may also keep its events, and take a bookmark only when the reader fetches it. Once a fetch has shown
+ * that, all its events count as taken. Thread-safe.
  */
 final class TakenBookmarks {
     /** With more events in a row, all count as taken, so that a program without results does not fill the quota. */
@@ -32,13 +33,50 @@ final class TakenBookmarks {
     /** Until this is known, the program may store bare positions. */
     private boolean storesBookmarks;
 
+    private Habit habit = Habit.UNKNOWN;
+    private Bookmarks newest = NOTHING;
+    private boolean isFetching;
+    private boolean wasAsked;
+
+    /** When the program takes a bookmark. */
+    private enum Habit {
+        UNKNOWN,
+        WHILE_HANDLING,
+        WHEN_FETCHED
+    }
+
     /** @param onTooMany runs when the first of the events in a row is confirmed without its bookmark */
     TakenBookmarks(Runnable onTooMany) {
         this.onTooMany = onTooMany;
     }
 
+    synchronized void onHandedOut(Bookmarks upTo) {
+        newest = upTo;
+    }
+
+    synchronized void onFetching() {
+        isFetching = true;
+    }
+
     synchronized void onFetched(Bookmarks stored) {
-        storesBookmarks |= stored.all().stream().anyMatch(Bookmark::hasSource);
+        isFetching = false;
+        if (newest.equals(NOTHING)) {
+            storesBookmarks |= stored.all().stream().anyMatch(Bookmark::hasSource);
+        } else if (habit == Habit.UNKNOWN && !stored.areBehind(newest) && !newest.areBehind(stored)) {
+            habit = Habit.WHEN_FETCHED;
+        }
+    }
+
+    /** Returns whether only a fetch can show when the program takes its bookmarks, and none was made for that yet. */
+    synchronized boolean isHabitInDoubt() {
+        return habit == Habit.UNKNOWN && !storesBookmarks && !wasAsked && !newest.equals(NOTHING);
+    }
+
+    /** Returns true at most once: the reader is idle, and should now subscribe again to settle that doubt. */
+    synchronized boolean onIdle() {
+        boolean asks = isHabitInDoubt() && holdsEvents();
+        wasAsked |= asks;
+        return asks;
     }
 
     /** Begins anew, because the program gets the events after its stored bookmark again. */
@@ -58,7 +96,10 @@ final class TakenBookmarks {
         if (isPosition && storesBookmarks) {
             return false;
         }
-        storesBookmarks |= !isPosition;
+        if (!isFetching) {
+            storesBookmarks |= !isPosition;
+            habit = Habit.WHILE_HANDLING;
+        }
         ahead.add(taken);
         return advance();
     }
@@ -66,6 +107,9 @@ final class TakenBookmarks {
     /** Returns whether more events may be confirmed now. */
     synchronized boolean onHandled(Bookmarks upTo) {
         handled = upTo;
+        if (habit == Habit.WHEN_FETCHED) {
+            ahead.add(upTo);
+        }
         if (advance()) {
             return true;
         } else if (held < MOST_HELD) {

@@ -50,6 +50,31 @@ final class TakenBookmarksTest {
     }
 
     @Test
+    void aProgramWithoutAnyResultIsAskedOnceAndItsEventsStay() {
+        taken.onFetched(at("0"));
+        taken.onHandedOut(at("1"));
+        taken.onHandled(at("1"));
+
+        assertThat(taken.onIdle()).isTrue();
+        taken.onFetched(at("0"));
+
+        assertThat(taken.onHandled(at("1"))).isFalse();
+        assertThat(taken.onIdle()).isFalse();
+    }
+
+    @Test
+    void aProgramThatHasTakenABookmarkIsNeverAsked() {
+        taken.onHandedOut(at("1"));
+        taken.onTaken(at("1"), false);
+        taken.onHandled(at("1"));
+        taken.onFetched(at("1"));
+        taken.onHandedOut(at("2"));
+
+        assertThat(taken.onHandled(at("2"))).isFalse();
+        assertThat(taken.onIdle()).isFalse();
+    }
+
+    @Test
     void tooManyEventsInARowAreConfirmedWithOneWarning() {
         int most = TakenBookmarks.MOST_HELD;
 

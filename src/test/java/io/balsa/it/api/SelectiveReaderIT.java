@@ -121,6 +121,22 @@ final class SelectiveReaderIT {
         }
     }
 
+    @Test
+    void aProgramThatKeepsItsEventsHasThemConfirmedToo() {
+        List<Event<News>> kept = new CopyOnWriteArrayList<>();
+        Callable<String> last = () -> kept.isEmpty() ? "0" : kept.get(kept.size() - 1).bookmark();
+        keepBids("a", "b");
+
+        try (EventReader reader = EventReader.start(group, READER, News.class, last, kept::add)) {
+            NODE.cluster().await("the first ones", () -> join(group.readers()).kept() == 0);
+            join(group.submit(new Bid("c")));
+            NODE.cluster().await("a later one", () -> join(group.readers()).kept() == 0);
+
+            assertThat(kept).hasSize(3);
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
     private void invoice(Event<? extends News> event) {
         if (event.value() instanceof Sold sold) {
             invoices.add(sold.lot());
