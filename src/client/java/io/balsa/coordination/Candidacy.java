@@ -30,6 +30,7 @@ public final class Candidacy implements AutoCloseable {
     private final Thread thread;
     private final Context.Activity activity = this::leave;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<RuntimeException> failed = new CompletableFuture<>();
 
     /** The terms in a row whose {@code elected} has failed. */
     private int failures;
@@ -77,6 +78,12 @@ public final class Candidacy implements AutoCloseable {
     public CompletionStage<Void> closeAsync() {
         CompletionStage<?> unused = leave();
         return context.stageForProgram(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
+    }
+
+    /** Completes with the cause if this candidacy ends because its set was removed. Its callbacks must not block. */
+    @InternalApi
+    public CompletionStage<RuntimeException> whenFailed() {
+        return failed.minimalCompletionStage();
     }
 
     /** Returns whether a term has begun and not ended. It may have ended before {@code lost} is called. */
@@ -156,7 +163,8 @@ public final class Candidacy implements AutoCloseable {
 
     private void onFailure(RuntimeException failure) {
         if (Operation.isFinal(failure)) {
-            LOG.error("the candidacy in the election {} has ended", wanted.name(), failure);
+            LOG.error("the candidacy in the election {} has ended: {}", wanted.name(), failure.getMessage());
+            failed.complete(failure);
             CompletionStage<?> unused = leave();
         } else {
             LOG.error("the election {} has failed, and is tried again", wanted.name(), failure);

@@ -16,6 +16,7 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.show.ClusterView;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,12 +27,13 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         ClusterView view =
                 ClusterView.from(await(client.administration().group().awaitLeader()));
         if (view.hasShards() && !namesGroup) {
-            throw new BackupSource.HasShards(view.group(), view.shardGroups(), new Groups(client, view));
+            throw new BackupSource.HasShards(view.group(), view.shardGroups(), new Groups(client, view, new AtomicBoolean()));
         }
         return pass(prepare(client.cluster().nodes(), view), receiver);
     }
 
-    private record Groups(ClientMain client, ClusterView main) implements BackupSource.OfGroups {
+    /** @param hasWaitedInVain once a shard has had no leader in time, the others are not waited for */
+    private record Groups(ClientMain client, ClusterView main, AtomicBoolean hasWaitedInVain) implements BackupSource.OfGroups {
         @Override
         public <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver) {
             if (group.equals(main.group())) {
@@ -42,7 +44,9 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
                     .findFirst()
                     .orElseThrow(() -> Failure.unavailable("no member knows " + group))
                     .access();
-            return pass(prepare(shard.nodes(), ClusterView.from(await(shard.awaitLeader()))), receiver);
+            ClusterView view = ClusterView.from(await(hasWaitedInVain.get() ? shard.answers() : shard.awaitLeader()));
+            hasWaitedInVain.compareAndSet(false, !view.isLed());
+            return pass(prepare(shard.nodes(), view), receiver);
         }
     }
 

@@ -147,6 +147,7 @@ final class ElectVerb extends Verb {
         CompletableFuture<Election.Term> elected = new CompletableFuture<>();
         CompletableFuture<String> lost = new CompletableFuture<>();
         Candidacy candidacy = election.join(candidate, elected::complete, lost::complete);
+        candidacy.whenFailed().thenAccept(elected::completeExceptionally);
         try {
             long fence = await(elected).fence();
             client.output().remark(name + ": this client leads, with fence " + fence);

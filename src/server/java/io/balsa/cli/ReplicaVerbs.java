@@ -15,9 +15,13 @@ import io.balsa.show.Answer;
 import io.balsa.show.Covers;
 import io.balsa.show.ReplicaAnswers;
 import io.balsa.threads.Waits;
+import io.balsa.model.ShardSummary;
+import io.balsa.model.ShardSummary.Problem;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,14 +57,24 @@ final class ReplicaVerbs {
             if (client.format() == Answer.Format.TEXT) {
                 ReplicaAnswers.notCompared(result).ifPresent(client.output()::remark);
             }
-            result.shards().forEach((shard, own) -> client.output()
-                    .remark(shard + ": "
-                            + (own.isSound() ? "its replicas agree" : found(own).getMessage())
-                            + ReplicaAnswers.notCompared(own)
-                                    .map(others -> "; " + others)
-                                    .orElse("")));
+            ofShards(result).forEach(client.output()::remark);
             ReplicaAnswers.unverified(result).forEach(client.output()::remark);
             requireSound(result);
+        }
+
+        /** In an outage, one line stands for many shards with the same result, so that any other result stands out. */
+        private static List<String> ofShards(Verification result) {
+            Stream<Problem> lines = result.shards().entrySet().stream()
+                    .map(shard -> new Problem(shard.getKey(), shard.getKey() + ": " + verdict(shard.getValue())));
+            boolean isComplete = result.unverified().isEmpty()
+                    && result.shards().values().stream()
+                            .allMatch(own -> ReplicaAnswers.notCompared(own).isEmpty());
+            return isComplete ? lines.map(Problem::text).toList() : ShardSummary.of(lines);
+        }
+
+        private static String verdict(Verification shard) {
+            return (shard.isSound() ? "its replicas agree" : found(shard).getMessage())
+                    + ReplicaAnswers.notCompared(shard).map(others -> "; " + others).orElse("");
         }
 
         /** A difference that was found goes before a shard that could not be compared. */

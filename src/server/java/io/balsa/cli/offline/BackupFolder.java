@@ -2,6 +2,7 @@ package io.balsa.cli.offline;
 
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
+import io.balsa.model.ShardSummary;
 import io.balsa.model.Sharding;
 import io.balsa.show.Answer;
 import io.balsa.show.Console;
@@ -65,17 +66,32 @@ record BackupFolder(Path path, Console console) {
     }
 
     /** A shard that cannot be reached does not keep the others from being saved. */
-    private List<Backup.Summary> fill(BackupSource.HasShards groups, Function<String, BackupOutput.Source> sources) {
+    private List<Backup.Summary> saveShards(List<String> shards, Function<String, BackupOutput.Source> sources) {
         List<Backup.Summary> saved = new ArrayList<>();
-
-        for (String group : groups.shards()) {
+        List<String> failed = new ArrayList<>();
+        for (String group : shards) {
             try {
                 saved.add(
                         BackupOutput.save(sources.apply(group), BackupFile.toWrite(ofShard(group)), console.output()));
             } catch (Failure failure) {
-                console.output().remark(group + ": " + failure.getMessage());
+                failed.add(group);
+                remarkUnless(failed.size() > ShardSummary.FEW, group + ": " + failure.getMessage());
             }
         }
+        remarkUnless(
+                failed.size() <= ShardSummary.FEW,
+                "not saved: " + ShardSummary.names(failed) + "; client.sh diagnose says why");
+        return saved;
+    }
+
+    private void remarkUnless(boolean isOmitted, String remark) {
+        if (!isOmitted) {
+            console.output().remark(remark);
+        }
+    }
+
+    private List<Backup.Summary> fill(BackupSource.HasShards groups, Function<String, BackupOutput.Source> sources) {
+        List<Backup.Summary> saved = saveShards(groups.shards(), sources);
         saved.add(0, BackupOutput.save(sources.apply(groups.main()), BackupFile.toWrite(ofMain()), console.output()));
         Set<String> listed = shardingIn(saved.get(0)).shards().keySet();
         List<String> missing = Stream.concat(listed.stream(), groups.shards().stream())

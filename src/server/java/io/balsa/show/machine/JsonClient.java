@@ -167,6 +167,12 @@ public final class JsonClient {
         return meanings.of(query, false, freshness).thenCompose(clear -> readBytes(clear, freshness));
     }
 
+    /** Does {@link #read} for one shard's part of a query to all shards, whatever its routing key is. */
+    CompletionStage<Applied> readAsOneOfAll(byte[] query, Freshness freshness) {
+        return meanings.of(query, false, freshness)
+                .thenCompose(clear -> EncodedClient.readAsOneOfAll(clear, one -> readBytes(one, freshness)));
+    }
+
     private CompletionStage<Applied> readBytes(byte[] query, Freshness freshness) {
         return client.connection().read(addressed(query), freshness);
     }

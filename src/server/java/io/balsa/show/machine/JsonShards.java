@@ -10,7 +10,6 @@ import io.balsa.show.Answer;
 import io.balsa.show.machine.MachineRefusal.Kind;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
-import io.balsa.typed.EncodedClient;
 import io.balsa.typed.Event;
 import io.balsa.typed.ReaderRequests;
 import io.balsa.typed.Readers;
@@ -69,7 +68,7 @@ public record JsonShards(PerShard<JsonClient> shards) {
 
     /** Asks all shards. The answer has a line for each. */
     public CompletionStage<Answer> readAll(byte[] query, Freshness freshness) {
-        return shards.askAll(shard -> EncodedClient.readAsOneOfAll(query, one -> shard.read(one, freshness))
+        return shards.askAll(shard -> shard.readAsOneOfAll(query, freshness)
                         .thenCompose(applied -> shard.answer(query, false, applied)))
                 .thenApply(answers -> {
                     record Replies(boolean ok, List<Object> shards) {}

@@ -196,6 +196,8 @@ final class SetToolsIT {
                         .mapToInt(Integer::parseInt)
                         .sum())
                 .isEqualTo(40);
+        assertThat(verb("--set wallets query --all Balance {\"wallet\":\"w0\"}").lines())
+                .containsExactlyInAnyOrder("0", "5");
         assertThat(nodes.post(1, WALLETS + "/queries/Total?all=true", "{}")
                         .json()
                         .path("shards"))
