@@ -2,8 +2,8 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.InternalApi;
-import io.balsa.config.ClientSettings;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.config.ClientSettings;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;

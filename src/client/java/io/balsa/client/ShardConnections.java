@@ -88,7 +88,8 @@ final class ShardConnections {
         AtomicBoolean isOpen = new AtomicBoolean();
         queue.outages().checkRemovalWith(() -> client.shard().ifPresent(group -> {
             if (!isOpen.getAndSet(true)) {
-                ConnectionRuntime main = client.ofGroup(new Target(queue.target().cluster(), ""), queue.settings());
+                ConnectionRuntime main =
+                        client.ofGroup(new Target(queue.target().cluster(), ""), queue.settings());
                 endIfRemoved(main, group.substring(0, group.lastIndexOf('-')), queue.outages());
             }
         }));

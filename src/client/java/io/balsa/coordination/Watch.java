@@ -92,7 +92,10 @@ public final class Watch implements AutoCloseable {
         return Operation.revocable(
                         keys.context().ofProgram(),
                         () -> new Operation.Begun<>(
-                                watch.readPresent().thenApplyAsync(watch::begin, THREADS).thenCompose(begun -> watch.current), watch::end))
+                                watch.readPresent()
+                                        .thenApplyAsync(watch::begin, THREADS)
+                                        .thenCompose(begun -> watch.current),
+                                watch::end))
                 .start();
     }
 

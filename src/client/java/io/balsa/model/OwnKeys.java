@@ -1,7 +1,6 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
-import java.util.Optional;
 
 /**
  * The routing keys that one shard accepts. From format level 7 on the shard's log says this, so all replicas begin to

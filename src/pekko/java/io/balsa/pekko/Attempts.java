@@ -33,7 +33,8 @@ final class Attempts {
     }
 
     /** Fails with the cause itself, because {@code recover} of a stream would not match a wrapped one. */
-    private static <T> void onFailure(Connection connection, Throwable cause, CompletableFuture<Optional<List<T>>> result) {
+    private static <T> void onFailure(
+            Connection connection, Throwable cause, CompletableFuture<Optional<List<T>>> result) {
         boolean mayPass = cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
         if (mayPass && connection.runtime().isClosedInOrder()) {
             result.complete(Optional.empty());

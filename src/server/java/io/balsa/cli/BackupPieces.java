@@ -27,13 +27,15 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         ClusterView view =
                 ClusterView.from(await(client.administration().group().awaitLeader()));
         if (view.hasShards() && !namesGroup) {
-            throw new BackupSource.HasShards(view.group(), view.shardGroups(), new Groups(client, view, new AtomicBoolean()));
+            throw new BackupSource.HasShards(
+                    view.group(), view.shardGroups(), new Groups(client, view, new AtomicBoolean()));
         }
         return pass(prepare(client.cluster().nodes(), view), receiver);
     }
 
     /** @param hasWaitedInVain once a shard has had no leader in time, the others are not waited for */
-    private record Groups(ClientMain client, ClusterView main, AtomicBoolean hasWaitedInVain) implements BackupSource.OfGroups {
+    private record Groups(ClientMain client, ClusterView main, AtomicBoolean hasWaitedInVain)
+            implements BackupSource.OfGroups {
         @Override
         public <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver) {
             if (group.equals(main.group())) {

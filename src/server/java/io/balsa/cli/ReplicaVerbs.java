@@ -11,12 +11,12 @@ import io.balsa.client.Verification;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.Advice;
 import io.balsa.model.Scope;
+import io.balsa.model.ShardSummary;
+import io.balsa.model.ShardSummary.Problem;
 import io.balsa.show.Answer;
 import io.balsa.show.Covers;
 import io.balsa.show.ReplicaAnswers;
 import io.balsa.threads.Waits;
-import io.balsa.model.ShardSummary;
-import io.balsa.model.ShardSummary.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +74,9 @@ final class ReplicaVerbs {
 
         private static String verdict(Verification shard) {
             return (shard.isSound() ? "its replicas agree" : found(shard).getMessage())
-                    + ReplicaAnswers.notCompared(shard).map(others -> "; " + others).orElse("");
+                    + ReplicaAnswers.notCompared(shard)
+                            .map(others -> "; " + others)
+                            .orElse("");
         }
 
         /** A difference that was found goes before a shard that could not be compared. */

@@ -135,7 +135,7 @@ public final class Failure extends RuntimeException {
             case DENIED ->
                 new Failure(ClientExitCode.CONFIGURATION, message, "security.md says when a node refuses a request");
             case NO_READER -> new Failure(ClientExitCode.REFUSED, message, Advice.run("readers lists the readers"));
-            case SET_REMOVED -> new Failure(ClientExitCode.REFUSED, message, Advice.of("client.sh shard list shows the others"));
+            case SET_REMOVED -> new Failure(ClientExitCode.REFUSED, message, "client.sh shard list shows the others");
             case SKIPPED -> new Failure(ClientExitCode.REFUSED, message, "the log of each node has the exception");
         };
     }

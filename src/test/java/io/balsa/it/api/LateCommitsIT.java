@@ -59,14 +59,14 @@ final class LateCommitsIT {
         assertThat(committed).containsExactly("a", "b");
 
         try (EventReader reader = EventReader.start(lots, READER, Sold.class, this::rollBack, writesEachBookmark)) {
-            assertThatThrownBy(() -> join(reader.whenStopped()))
-                    .hasMessageContaining("its stored position is too old");
+            assertThatThrownBy(() -> join(reader.whenStopped())).hasMessageContaining("its stored position is too old");
         }
     }
 
     private void run(EventReader.Handler<Sold> handler, String... sold) {
         try (EventReader reader = EventReader.start(lots, READER, Sold.class, this::rollBack, handler)) {
-            NODE.cluster().await("the reader", () -> !join(lots.readers()).readers().isEmpty());
+            NODE.cluster()
+                    .await("the reader", () -> !join(lots.readers()).readers().isEmpty());
             for (String lot : sold) {
                 join(lots.submit(new Sell(lot)));
                 join(lots.submit(new Bid(lot)));

@@ -9,34 +9,34 @@ import io.balsa.client.LogSubscription;
 import io.balsa.coordination.EventReader;
 import io.balsa.coordination.ReaderInstance;
 import io.balsa.coordination.ReaderInstance.Start;
-import io.balsa.it.fixture.LogLines;
-import io.balsa.lock.LockProtocol;
-import io.balsa.model.LogEntry;
-import io.balsa.model.Payload;
-import io.balsa.threads.Log;
-import io.balsa.threads.Waits;
-import io.balsa.typed.protocol.EffectRequest;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import io.balsa.it.fixture.Auction;
 import io.balsa.it.fixture.Auction.Bid;
 import io.balsa.it.fixture.Auction.News;
 import io.balsa.it.fixture.Auction.Raised;
 import io.balsa.it.fixture.Auction.Sell;
 import io.balsa.it.fixture.Auction.Sold;
+import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.lock.LockProtocol;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.LogEntry;
+import io.balsa.model.Payload;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestClusterExtension;
+import io.balsa.threads.Log;
+import io.balsa.threads.Waits;
 import io.balsa.typed.Event;
 import io.balsa.typed.EventSubscription;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.protocol.EffectRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -124,7 +124,8 @@ final class SelectiveReaderIT {
     @Test
     void aProgramThatKeepsItsEventsHasThemConfirmedToo() {
         List<Event<News>> kept = new CopyOnWriteArrayList<>();
-        Callable<String> last = () -> kept.isEmpty() ? "0" : kept.get(kept.size() - 1).bookmark();
+        Callable<String> last =
+                () -> kept.isEmpty() ? "0" : kept.get(kept.size() - 1).bookmark();
         keepBids("a", "b");
 
         try (EventReader reader = EventReader.start(group, READER, News.class, last, kept::add)) {
@@ -219,7 +220,8 @@ final class SelectiveReaderIT {
 
     private void endLastElection() {
         Connection client = NODE.cluster().client();
-        long newest = join(client.read(new EffectRequest.ListReaders().encode())).index();
+        long newest =
+                join(client.read(new EffectRequest.ListReaders().encode())).index();
         List<LogEntry> entries = new ArrayList<>();
         try (LogSubscription log = client.subscribe(1)) {
             while (entries.size() < newest) {
@@ -227,7 +229,8 @@ final class SelectiveReaderIT {
             }
         }
         entries.removeIf(entry -> entry.forMachine(LockProtocol.MACHINE).isEmpty());
-        join(client.closeSession(((Payload.Command) entries.get(entries.size() - 1).payload()).session()));
+        join(client.closeSession(
+                ((Payload.Command) entries.get(entries.size() - 1).payload()).session()));
     }
 
     private void keepBids(String... lots) {

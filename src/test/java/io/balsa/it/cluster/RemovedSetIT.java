@@ -14,20 +14,17 @@ import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.EventReader;
 import io.balsa.coordination.Watch;
-import io.balsa.pekko.BalsaStreams;
-import io.balsa.pekko.CommandDelivery;
-import io.balsa.pekko.EventDelivery;
-import io.balsa.pekko.MachineActor;
-import io.balsa.pekko.SubscribeToCommands;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
 import io.balsa.it.fixture.Auction;
 import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.EachClientKind;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.pekko.BalsaStreams;
+import io.balsa.pekko.CommandDelivery;
+import io.balsa.pekko.EventDelivery;
+import io.balsa.pekko.MachineActor;
+import io.balsa.pekko.SubscribeToCommands;
 import io.balsa.protocol.Target;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
@@ -36,6 +33,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,10 +112,12 @@ final class RemovedSetIT {
 
             join(cluster.client().admin().removeSet("lots", true));
 
-            assertThatThrownBy(commands.receiveMessage(Waiting.LIMIT)::committed).hasMessageContaining(CAUSE);
+            assertThatThrownBy(commands.receiveMessage(Waiting.LIMIT)::committed)
+                    .hasMessageContaining(CAUSE);
             assertThatThrownBy(events.receiveMessage(Waiting.LIMIT)::value).hasMessageContaining(CAUSE);
             assertIsRefused(BalsaStreams.commands(lots, Auction.Bid.class).run(kit.system()));
-            assertIsRefused(BalsaStreams.events(lots, "mail", Auction.News.class).run(kit.system()));
+            assertIsRefused(
+                    BalsaStreams.events(lots, "mail", Auction.News.class).run(kit.system()));
         } finally {
             kit.shutdownTestKit();
         }

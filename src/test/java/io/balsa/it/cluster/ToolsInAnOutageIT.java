@@ -25,7 +25,8 @@ final class ToolsInAnOutageIT {
 
     private Nodes started(int count) throws Exception {
         Nodes nodes = Nodes.started(folder, count, SET);
-        Waiting.await("all shards serve", () -> nodes.verb("--set", "lots", "scan").code() == 0);
+        Waiting.await(
+                "all shards serve", () -> nodes.verb("--set", "lots", "scan").code() == 0);
         return nodes;
     }
 
@@ -38,9 +39,9 @@ final class ToolsInAnOutageIT {
                     .contains("not compared: node-3 (unreachable) (this applies to 12 shards of lots)"));
 
             nodes.crash(2);
-            Waiting.await("the loss of all leaders", () -> nodes.verb("--timeout", "1s", "shard", "list")
-                    .text()
-                    .contains("12 without a leader"));
+            Waiting.await(
+                    "the loss of all leaders",
+                    () -> nodes.verb("--timeout", "1s", "shard", "list").text().contains("12 without a leader"));
             Shell.Result backup = nodes.verb("--timeout", "3s", "backup", "save", folder + "/backup");
 
             assertThat(backup.code()).isEqualTo(3);

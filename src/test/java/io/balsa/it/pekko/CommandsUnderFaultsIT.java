@@ -14,7 +14,6 @@ import io.balsa.it.fixture.EachClientKind;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvCommand;
-import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaStreams;
 import io.balsa.pekko.CommandDelivery;
 import io.balsa.pekko.CommittedCommand;

@@ -355,7 +355,9 @@ final class AnyJdkTest {
     @Test
     void aSubscriberGetsTheTimeThatTheReplicasHaveApplied() {
         try (TestCluster cluster = TestCluster.of(Meetings::new).nodes(1).start()) {
-            assertThat(TypedClient.of(cluster.client()).commandDecoder(Book.class).apply(book(BY_OTHER_RULES)))
+            assertThat(TypedClient.of(cluster.client())
+                            .commandDecoder(Book.class)
+                            .apply(book(BY_OTHER_RULES)))
                     .hasToString("Optional[Book[at=2020-07-01T12:00+01:00[Europe/Berlin]]]");
         }
     }

@@ -114,7 +114,8 @@ final class SimulatedReader {
 
     private void read(long after) {
         byte[] query = new EffectRequest.ReadEvents(name(), after, 0).encode();
-        process.orElseThrow().await(machine, query, random, then(page -> onPage(after, page), false, () -> read(after)));
+        process.orElseThrow()
+                .await(machine, query, random, then(page -> onPage(after, page), false, () -> read(after)));
     }
 
     private void onPage(long after, ReaderReply page) {
@@ -161,14 +162,14 @@ final class SimulatedReader {
     private Consumer<Optional<byte[]>> then(Consumer<ReaderReply> onDone, boolean isOwnPosition, Runnable again) {
         Consumer<ReaderReply> onRefused = reply -> onRefusal(reply, isOwnPosition);
         RecordedClient sender = process.orElseThrow();
-        return outcome -> sender.later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> outcome.flatMap(
-                        SimulatedReader::decode)
-                .ifPresentOrElse(
-                        reply -> {
-                            Consumer<ReaderReply> next = reply.status() == Status.DONE ? onDone : onRefused;
-                            next.accept(reply);
-                        },
-                        again));
+        return outcome ->
+                sender.later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> outcome.flatMap(SimulatedReader::decode)
+                        .ifPresentOrElse(
+                                reply -> {
+                                    Consumer<ReaderReply> next = reply.status() == Status.DONE ? onDone : onRefused;
+                                    next.accept(reply);
+                                },
+                                again));
     }
 
     private static Optional<ReaderReply> decode(byte[] reply) {
