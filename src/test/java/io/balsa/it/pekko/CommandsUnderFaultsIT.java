@@ -14,7 +14,6 @@ import io.balsa.it.fixture.EachClientKind;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvCommand;
-import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaStreams;
 import io.balsa.pekko.CommandDelivery;
 import io.balsa.pekko.CommittedCommand;
@@ -85,7 +84,7 @@ final class CommandsUnderFaultsIT {
     @Test
     void aSubscriberWaitsForItsClusterAndEndsSilentlyWithItsConnection() throws Exception {
         try (TestCluster cluster = single().start();
-                LogLines log = new LogLines(Balsa.class)) {
+                LogLines log = new LogLines(Connection.class)) {
             join(increment(cluster.client(), 1));
             TestNode node = cluster.leader();
             node.crash();
@@ -95,7 +94,7 @@ final class CommandsUnderFaultsIT {
                     ConfigFactory.parseString("raft.client.timeout = 1 s").withFallback(cluster.config()))) {
                 kit.spawn(KeyValueActor.create(hasty)).tell(fromOldest());
                 stream = BalsaStreams.commands(hasty, Increment.class).run(kit.system());
-                log.await("waits for the cluster");
+                log.await("has not served this client");
                 node.restart();
                 expect(1);
             }

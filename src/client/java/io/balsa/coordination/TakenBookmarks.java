@@ -1,0 +1,149 @@
+package io.balsa.coordination;
+
+import io.balsa.typed.protocol.Bookmark;
+import io.balsa.typed.protocol.Bookmarks;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Decides how far a reader with a stored bookmark confirms. The events after the last bookmark that the program has
+ * taken had no result, or their results are not committed yet. So they stay in the cluster, and the program gets them
+ * again when it begins at its bookmark. Fetching the stored bookmark would not tell those two cases apart, and may roll
+ * back the program's transaction.
+ *
+ * <p>A program may also keep its events, and take a bookmark only when the reader fetches it. Once a fetch has shown
+ * that, all its events count as taken. Thread-safe.
+ */
+final class TakenBookmarks {
+    /** With more events in a row, all count as taken, so that a program without results does not fill the quota. */
+    static final int MOST_HELD = 50_000;
+
+    private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
+
+    private final Runnable onTooMany;
+
+    /** The bookmarks that were taken from events which the program is still handling. */
+    private final Set<Bookmarks> ahead = new LinkedHashSet<>();
+
+    private Bookmarks handled = NOTHING;
+    private Bookmarks confirmable = NOTHING;
+    private int held;
+
+    /** Until this is known, the program may store bare positions. */
+    private boolean storesBookmarks;
+
+    private Habit habit = Habit.UNKNOWN;
+    private Bookmarks newest = NOTHING;
+    private boolean isFetching;
+    private boolean wasAsked;
+
+    /** When the program takes a bookmark. */
+    private enum Habit {
+        UNKNOWN,
+        WHILE_HANDLING,
+        WHEN_FETCHED
+    }
+
+    /** @param onTooMany runs when the first of the events in a row is confirmed without its bookmark */
+    TakenBookmarks(Runnable onTooMany) {
+        this.onTooMany = onTooMany;
+    }
+
+    synchronized void onHandedOut(Bookmarks upTo) {
+        newest = upTo;
+    }
+
+    synchronized void onFetching() {
+        isFetching = true;
+    }
+
+    synchronized void onFetched(Bookmarks stored) {
+        isFetching = false;
+        if (newest.equals(NOTHING)) {
+            storesBookmarks |= stored.all().stream().anyMatch(Bookmark::hasSource);
+        } else if (habit == Habit.UNKNOWN && !stored.areBehind(newest) && !newest.areBehind(stored)) {
+            habit = Habit.WHEN_FETCHED;
+        }
+    }
+
+    /** Returns whether only a fetch can show when the program takes its bookmarks, and none was made for that yet. */
+    synchronized boolean isHabitInDoubt() {
+        return habit == Habit.UNKNOWN && !storesBookmarks && !wasAsked && !newest.equals(NOTHING);
+    }
+
+    /** Returns true at most once: the reader is idle, and should now subscribe again to settle that doubt. */
+    synchronized boolean onIdle() {
+        boolean asks = isHabitInDoubt() && holdsEvents();
+        wasAsked |= asks;
+        return asks;
+    }
+
+    /** Begins anew, because the program gets the events after its stored bookmark again. */
+    synchronized void clear() {
+        ahead.clear();
+        handled = NOTHING;
+        confirmable = NOTHING;
+        held = 0;
+    }
+
+    /**
+     * Returns whether more events may be confirmed now.
+     *
+     * @param isPosition whether the program has asked only for the position, which it may need for anything
+     */
+    synchronized boolean onTaken(Bookmarks taken, boolean isPosition) {
+        if (isPosition && storesBookmarks) {
+            return false;
+        }
+        if (!isFetching) {
+            storesBookmarks |= !isPosition;
+            habit = Habit.WHILE_HANDLING;
+        }
+        ahead.add(taken);
+        return advance();
+    }
+
+    /** Returns whether more events may be confirmed now. */
+    synchronized boolean onHandled(Bookmarks upTo) {
+        handled = upTo;
+        if (habit == Habit.WHEN_FETCHED) {
+            ahead.add(upTo);
+        }
+        if (advance()) {
+            return true;
+        } else if (held < MOST_HELD) {
+            held++;
+            return false;
+        } else if (held == MOST_HELD) {
+            held++;
+            onTooMany.run();
+        }
+        confirmable = upTo;
+        return true;
+    }
+
+    private boolean advance() {
+        Bookmarks before = confirmable;
+        for (Iterator<Bookmarks> waiting = ahead.iterator(); waiting.hasNext(); ) {
+            Bookmarks next = waiting.next();
+            if (handled.areBehind(next)) {
+                break;
+            }
+            waiting.remove();
+            confirmable = next.atLeast(confirmable);
+        }
+        boolean hasMoved = before.areBehind(confirmable);
+        held = hasMoved ? 0 : held;
+        return hasMoved;
+    }
+
+    synchronized Bookmarks confirmable() {
+        return confirmable;
+    }
+
+    /** Returns whether the program has handled events after the last bookmark that it has taken. */
+    synchronized boolean holdsEvents() {
+        return confirmable.areBehind(handled);
+    }
+}
