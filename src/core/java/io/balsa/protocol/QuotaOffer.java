@@ -25,9 +25,9 @@ public record QuotaOffer(Room heap, Room disk) {
                     || Math.abs(ceiling - before.ceiling) > Math.max(0, ceiling - offered) / NEGLIGIBLE_PART;
         }
 
-        /** Returns this offer with at least the size of another, as far as its ceiling allows. */
-        public Room raisedTo(Room other) {
-            return new Room(used, demand, Math.max(offered, Math.min(other.offered, ceiling)), ceiling);
+        /** Whether the node could not offer more than this size. */
+        public boolean endsAt(long size) {
+            return ceiling > 0 && ceiling <= size;
         }
 
         /** Returns this offer within the limits of another. Both must have limits. */

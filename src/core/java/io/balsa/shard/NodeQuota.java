@@ -120,6 +120,11 @@ final class NodeQuota implements QuotaPool {
     }
 
     @Override
+    public boolean knowsSizesOn(NodeId member) {
+        return estimate(member, cluster).hasAllSizes();
+    }
+
+    @Override
     public long withheldOn(NodeId member) {
         Cluster known = cluster;
         return known.sizes().mayMissGrowth() ? estimate(member, known).withheld() : 0;

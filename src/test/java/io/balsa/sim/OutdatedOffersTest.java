@@ -7,7 +7,9 @@ import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Hello;
 import io.balsa.protocol.Pulse;
+import io.balsa.protocol.Rpc;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimRoute;
@@ -20,6 +22,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a leader knows of the room on a member is outdated, for one cause in each test. */
 @Tag("long")
@@ -150,23 +154,93 @@ final class OutdatedOffersTest {
         assertThat(cluster.sizeOf(FIRST)).isGreaterThan(before);
     }
 
-    @Test
-    void theSizeThatADeafNodeRemembersReservesNoRoom() {
+    enum Cause {
+        DEAFNESS,
+        PAUSE,
+        HUNG_DISK,
+        HUNG_APPLIER,
+        LOST_ENTRIES,
+        CUT_OFF_FROM_MAIN,
+        RESTART_BEHIND,
+        CLOCK_JUMP_BESIDE_A_HUNG_DISK
+    }
+
+    private void disturb(ShardedNode node, Cause cause) {
+        Duration forGood = Duration.ofHours(1);
+        switch (cause) {
+            case DEAFNESS -> deafen(List.of(node.id()));
+            case PAUSE -> node.pause(forGood);
+            case HUNG_DISK -> node.delaySyncs(forGood);
+            case HUNG_APPLIER -> node.delayCommands(forGood);
+            case LOST_ENTRIES -> node.drop(AppendEntries.Request.class::isInstance);
+            case CUT_OFF_FROM_MAIN -> node.drop(OutdatedOffersTest::isOfMain);
+            case RESTART_BEHIND -> {
+                node.kill();
+                node.drop(AppendEntries.Request.class::isInstance);
+                node.boot();
+            }
+            case CLOCK_JUMP_BESIDE_A_HUNG_DISK -> {
+                node.delaySyncs(forGood);
+                cluster.environment().setWallMillis(cluster.environment().wallMillis() - forGood.toMillis());
+            }
+        }
+    }
+
+    private static boolean isOfMain(Object message) {
+        return (message instanceof Rpc rpc && rpc.sender().group().equals(SimEnvironment.GROUP))
+                || (message instanceof Hello hello && hello.sender().group().equals(SimEnvironment.GROUP));
+    }
+
+    private void growTo(String group, long size) {
+        for (int round = 0; round < 600 && cluster.sizeOf(group) < size; round++) {
+            write(group, 1);
+        }
+        assertThat(cluster.refusals(group)).isEmpty();
+        assertThat(cluster.sizeOf(group)).isGreaterThanOrEqualTo(size);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theShardsFillTheQuotaBesideASickNodeAndNoMore(Cause cause) {
+        start(3, 2, ShardCode.USUAL);
+        growTo(SECOND, QUOTA / 4);
+        disturb(cluster.node(follower()), cause);
+
+        assertThat(fill(FIRST).nextStep()).startsWith("delete");
+        fill(SECOND);
+
+        assertThat(cluster.sizeOf(FIRST) + cluster.sizeOf(SECOND)).isBetween(QUOTA * 9 / 10, QUOTA * 101 / 100);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deletedDataThatASickNodeStillHasStopsNoWrite(Cause cause) {
         start(3, 2, ShardCode.EMPTYING);
-        while (cluster.sizeOf(SECOND) < ShardCode.EMPTIED_AT - 2000) {
-            write(SECOND, 1);
-        }
-        deafen(List.of(follower()));
-        while (cluster.sizeOf(SECOND) < ShardCode.EMPTIED_AT) {
-            write(SECOND, 1);
-        }
+        growTo(SECOND, ShardCode.EMPTIED_AT - 2000);
+        disturb(cluster.node(follower()), cause);
+        growTo(SECOND, ShardCode.EMPTIED_AT);
 
-        for (int round = 0; round < 300 && cluster.sizeOf(FIRST) < ShardCode.EMPTIED_AT; round++) {
-            write(FIRST, 1);
-        }
+        growTo(FIRST, ShardCode.EMPTIED_AT);
+    }
 
-        assertThat(cluster.refused()).isZero();
-        assertThat(cluster.sizeOf(FIRST)).isGreaterThanOrEqualTo(ShardCode.EMPTIED_AT);
+    /** The leader has restarted, and has never had a report of the other shard, which has lost its majority. */
+    @Test
+    void aLeaderThatLacksASizeOverrulesNoOffer() {
+        start(5, 2, ShardCode.USUAL);
+        growTo(FIRST, QUOTA / 2);
+        cluster.nodes()
+                .forEach(node -> node.drop(message ->
+                        message instanceof Rpc rpc && rpc.sender().group().equals(FIRST)));
+        cluster.nodes().forEach(ShardedNode::kill);
+        cluster.bootAll();
+        pass(3000);
+        assertThat(layout.replicas().get(0)).doesNotContain(cluster.awaitServed(List.of(SECOND)).get(SECOND));
+
+        fill(SECOND);
+        write(SECOND, 25);
+
+        assertThat(cluster.sizeOf(SECOND)).isGreaterThan(QUOTA / 8);
+        assertThat(cluster.sizeOf(FIRST) + cluster.sizeOf(SECOND)).isLessThanOrEqualTo(QUOTA * 101 / 100);
     }
 
     @Test

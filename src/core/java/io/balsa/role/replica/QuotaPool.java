@@ -31,6 +31,9 @@ public interface QuotaPool {
      */
     Optional<Room> estimate(NodeId member, String group);
 
+    /** Whether this node has had a size of each group of a member since its start. */
+    boolean knowsSizesOn(NodeId member);
+
     /** Returns the bytes that the estimates for a member keep free for groups that may grow unseen. */
     long withheldOn(NodeId member);
 }

@@ -20,9 +20,8 @@ import java.util.stream.Stream;
  * One quota of a group that shares it with the other groups of its nodes. Each member offers room in its greetings, and
  * the leader writes the smallest offer into the log as an {@link Allotment}.
  *
- * <p>The leader can also estimate each offer from the reported sizes of the member's groups. The estimate replaces the
- * offer of a member that it does not reach in both directions, caps an offer while groups of that member may grow
- * unseen, and raises an offer that has kept commands waiting although the member has room.
+ * <p>In place of an offer that {@link #isOutdated is outdated}, the leader uses its own estimate, from the reported
+ * sizes of the member's groups.
  */
 final class SharedQuota {
     /** How long commands wait for a larger allotment before the replicas may refuse them. */
@@ -96,18 +95,24 @@ final class SharedQuota {
                         node.committedConfiguration().decisions().limits().of(resource)));
         own = new Room(used, demand, given.offered(), given.ceiling());
         roundsSinceFull = own.ceiling() <= Math.max(limit(), used) ? 0 : roundsSinceFull + 1;
-        ceiling = Quotas.smallest(offers().stream().mapToLong(Room::ceiling), true, 0);
-        withheld = ceiling > Math.max(limit(), used) ? OptionalLong.empty() : withheldByFullMembers();
+        ceiling = Quotas.smallest(
+                members().flatMap(member -> roomOn(member).stream()).mapToLong(Room::ceiling), true, 0);
+        withheld = fullMembers()
+                .mapToLong(pool::withheldOn)
+                .map(bytes -> bytes > used / Room.NEGLIGIBLE_PART ? bytes : 0)
+                .min();
     }
 
-    private OptionalLong withheldByFullMembers() {
-        return members()
-                .filter(member -> offerOf(member)
-                        .filter(room -> room.ceiling() > 0 && room.ceiling() <= Math.max(limit(), used()))
-                        .isPresent())
-                .mapToLong(pool::withheldOn)
-                .map(bytes -> bytes > used() / Room.NEGLIGIBLE_PART ? bytes : 0)
-                .min();
+    /** Returns the members that allow no higher limit. */
+    private Stream<NodeId> fullMembers() {
+        long size = Math.max(limit(), used());
+        return ceiling > size ? Stream.empty() : members().filter(member -> isFull(member, size));
+    }
+
+    /** The estimate must agree, because a member that lags still counts data that its groups have deleted. */
+    private boolean isFull(NodeId member, long size) {
+        return roomOn(member).filter(room -> room.endsAt(size)).isPresent()
+                && estimate(member).stream().allMatch(room -> room.endsAt(size));
     }
 
     /**
@@ -156,21 +161,18 @@ final class SharedQuota {
         return () -> pool.isOutdated(group) || !estimates.get().equals(known);
     }
 
-    /** Returns the limit that all members allow. An offer below the size of the state may be about to rise. */
+    /** Returns the limit that all members allow. An offer that leaves the state no room may be about to rise. */
     long agreed(long now) {
         if (limit() > 0 && Placement.isReplaying(node, applied)) {
             return now; // after a restart, no member may know the size of the state yet
         }
         long used = used();
-        List<Room> current = offers().stream()
-                .filter(room -> room.offered() == 0 || room.offered() >= used || room.ceiling() <= used)
+        List<Room> current = members()
+                .flatMap(member -> roomOn(member).stream()
+                        .filter(room -> room.offered() == 0 || room.offered() > used || isFull(member, used)))
                 .toList();
         boolean allKnown = current.size() > others.otherMembers().count();
         return Quotas.smallest(current.stream().mapToLong(Room::offered), allKnown, now);
-    }
-
-    private List<Room> offers() {
-        return members().flatMap(member -> offerOf(member).stream()).toList();
     }
 
     private Stream<NodeId> members() {
@@ -181,24 +183,34 @@ final class SharedQuota {
         return member.equals(node.id()) || node.peers().worksBothWays(member);
     }
 
-    private Optional<Room> offerOf(NodeId member) {
-        Optional<Room> last =
-                member.equals(node.id()) ? Optional.of(own) : others.of(member).map(this::offerIn);
-        if (last.isEmpty() || !isReached(member)) {
-            return estimate(member).or(() -> last);
-        }
-        Room offer = last.get();
-        if (stalledAt.isPresent()) {
-            offer = estimate(member).map(offer::raisedTo).orElse(offer);
-        }
-        return Optional.of(
-                pool.withheldOn(member) > 0
-                        ? estimate(member).map(offer::cappedAt).orElse(offer)
-                        : offer);
+    /** Returns the member's offer, or the estimate in place of an outdated one. */
+    private Optional<Room> roomOn(NodeId member) {
+        Optional<Room> last = offerOf(member);
+        return last.filter(offer -> !isOutdated(member, offer))
+                .or(() -> estimate(member))
+                .or(() -> last);
     }
 
+    /**
+     * An offer is outdated if its member does not hear this server, if groups of that member may grow unseen, or if it
+     * keeps commands waiting although the estimate has more room.
+     */
+    private boolean isOutdated(NodeId member, Room offer) {
+        return !isReached(member)
+                || pool.withheldOn(member) > 0
+                || (stalledAt.isPresent()
+                        && estimate(member).stream().anyMatch(room -> room.offered() > offer.offered()));
+    }
+
+    private Optional<Room> offerOf(NodeId member) {
+        return member.equals(node.id()) ? Optional.of(own) : others.of(member).map(this::offerIn);
+    }
+
+    /** An estimate that lacks the size of a group gives no more than a member within reach has offered. */
     private Optional<Room> estimate(NodeId member) {
-        return pool.estimate(member, node.settings().group());
+        Optional<Room> bound = offerOf(member).filter(any -> isReached(member) && !pool.knowsSizesOn(member));
+        return pool.estimate(member, node.settings().group())
+                .map(room -> bound.map(room::cappedAt).orElse(room));
     }
 
     private Room offerIn(Hello.Replica greeting) {
@@ -225,8 +237,7 @@ final class SharedQuota {
 
     /** Data that another group has just deleted counts before the offers show it. */
     private boolean mayRiseSoon() {
-        boolean hasRoom =
-                ceiling > Math.max(limit(), used()) || (roundsSinceFull < ROUNDS_FOR_OFFERS && pool.hasRoom());
+        boolean hasRoom = fullMembers().findAny().isEmpty() || (roundsSinceFull < ROUNDS_FOR_OFFERS && pool.hasRoom());
         boolean isNewWait = limit() > scarceLimit || node.currentTerm() != scarceTerm;
         if (!hasRoom || isNewWait || !node.clock().isWithin(PATIENCE, scarceUntil)) {
             scarceSince = node.clock().now();

@@ -62,16 +62,19 @@ public enum ShardCode {
         return this != OTHER_RECORDS && this != OTHER_STATE && this != OTHER_CLASS;
     }
 
-    ShardMachine of(ShardSet set, ShardHistories histories) {
+    /** @param delay runs with each command */
+    ShardMachine of(ShardSet set, ShardHistories histories, Runnable delay) {
         Hello.SetMachine described = new Hello.SetMachine(
                 set.name(),
                 this == OTHER_CLASS ? "Other" : "Counter",
                 true,
-                MachineCodes.ofShard(new Counter("", histories)));
+                MachineCodes.ofShard(new Counter("", histories, delay)));
         return new ShardMachine() {
             @Override
             public StateMachine create(String group) {
-                return ShardCode.this == EXPIRING ? new Expiring(group, histories) : new Counter(group, histories);
+                return ShardCode.this == EXPIRING
+                        ? new Expiring(group, histories, delay)
+                        : new Counter(group, histories, delay);
             }
 
             @Override
@@ -90,9 +93,11 @@ public enum ShardCode {
     private class Counter implements SchemaMachine, Digestible, Sized {
         private final String group;
         private final ShardHistories histories;
+        private final Runnable delay;
         private int applied;
 
-        Counter(String group, ShardHistories histories) {
+        Counter(String group, ShardHistories histories, Runnable delay) {
+            this.delay = delay;
             this.group = group;
             this.histories = histories;
         }
@@ -103,6 +108,7 @@ public enum ShardCode {
             if (number == ShardHistories.POISON) {
                 throw new IllegalArgumentException("poison");
             }
+            delay.run();
             histories.onApplied(group, applied++, number);
             return command;
         }
@@ -187,8 +193,8 @@ public enum ShardCode {
 
         private long expiry = NEVER;
 
-        Expiring(String group, ShardHistories histories) {
-            super(group, histories);
+        Expiring(String group, ShardHistories histories, Runnable delay) {
+            super(group, histories, delay);
         }
 
         @Override

@@ -69,6 +69,8 @@ public final class ShardedNode {
     private LocalShards shards;
     private NodeView view;
     private final Map<String, Duration> hangs = new HashMap<>();
+    private Duration syncTime = Duration.ZERO;
+    private Duration applyTime = Duration.ZERO;
 
     ShardedNode(
             SimEnvironment environment,
@@ -216,6 +218,16 @@ public final class ShardedNode {
         hangs.put(group, span);
     }
 
+    /** From now on, each sync in any of its folders takes so long. */
+    public void delaySyncs(Duration span) {
+        syncTime = span;
+    }
+
+    /** From now on, the state machines of its shards take so long for each command. */
+    public void delayCommands(Duration span) {
+        applyTime = span;
+    }
+
     public void cutPower() {
         kill();
         folders.values().forEach(folder -> folder.crashPower(environment.random()));
@@ -307,7 +319,8 @@ public final class ShardedNode {
     private Behavior<RaftMessage> behavior(SimProcess own) {
         ShardDisks disks = new Disks(own);
         Map<ShardSet, ShardMachine> machines = new HashMap<>();
-        sets.forEach(set -> machines.put(set, code.of(set, histories)));
+        Runnable delay = () -> environment.runtime().stall(applyTime.toNanos());
+        sets.forEach(set -> machines.put(set, code.of(set, histories, delay)));
         shards = new LocalShards(settings, new NodeShards(machines, zone, false));
         view = new NodeView();
         Environment node = new Environment(
@@ -352,7 +365,10 @@ public final class ShardedNode {
 
         @Override
         public Disk open(String group) {
-            return new ProcessDisk(folder(group), environment, own);
+            ProcessDisk disk = new ProcessDisk(folder(group), environment, own);
+            disk.timeSyncs(() -> syncTime.toNanos());
+            disk.slowDown();
+            return disk;
         }
 
         @Override

@@ -40,7 +40,7 @@ public final class ProcessDisk implements Disk {
     }
 
     /** Lets syncs take time from now on; while a server recovers, they take none. */
-    void slowDown() {
+    public void slowDown() {
         slow = true;
     }
 
