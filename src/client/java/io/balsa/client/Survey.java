@@ -77,6 +77,11 @@ public final class Survey {
         return !List.of(Peer.QUIET, Peer.SET_BACK).contains(peer.state());
     }
 
+    /** Returns whether the member that has answered and this one hear each other. */
+    public static boolean worksBothWays(Peer peer) {
+        return isHeard(peer) && !peer.state().equals(Peer.DEAF);
+    }
+
     private CompletableFuture<Status> anyOf(Collection<String> addresses) {
         CompletableFuture<Status> first = new CompletableFuture<>();
         CompletableFuture<?>[] all = addresses.stream()

@@ -33,7 +33,7 @@ final class DifferentMachinesTest {
     private static final byte[] FOR_MAIN = {1};
     private static final byte[] FOR_QUEUE = MachineAddress.put("queue", FOR_MAIN);
 
-    private final ServerHarness server = ServerHarness.with(Map.of("raft.verify.interval", "0"));
+    private ServerHarness server = ServerHarness.with(Map.of("raft.verify.interval", "0"));
     private final TestProbe<ClientReply> client = server.kit().createTestProbe();
 
     @BeforeEach
@@ -61,6 +61,19 @@ final class DifferentMachinesTest {
         announce(N3, Optional.of(List.of()));
         assertThat(isAppended(FOR_QUEUE)).isTrue();
         assertThat(server.status().alarms()).isEmpty();
+    }
+
+    @Test
+    void aDeafVoterThatLacksAMachineMakesNoCommandWait() {
+        server.close();
+        server = ServerHarness.with(Map.of(ServerHarness.QUEUE, "on"));
+        server.lead();
+        announce(N3, Optional.of(List.of()));
+        assertThat(isAppended(FOR_QUEUE)).isFalse();
+
+        server.deafen(N3);
+
+        assertThat(isAppended(FOR_QUEUE)).isTrue();
     }
 
     @Test

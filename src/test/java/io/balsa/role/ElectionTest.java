@@ -67,6 +67,13 @@ final class ElectionTest {
         assertThat(server.role()).isEqualTo(PreCandidate.NAME);
     }
 
+    @Test
+    void waitsForNoDeafVoterWithAHigherPriority() {
+        server.deafen(N3);
+        passWithPreferred(LONGEST_TIMEOUT + 20);
+        assertThat(server.role()).isEqualTo(PreCandidate.NAME);
+    }
+
     private void passWithPreferred(long millis) {
         for (long passed = 0; passed < millis; passed += 100) {
             server.tell(Hellos.withPriority(voiceOf(N3), "pekko://raft@127.0.0.1:7003/user/raft", 5));
@@ -116,6 +123,14 @@ final class ElectionTest {
             NodeId peer = NodeId.of("n" + i);
             server.tell(Hellos.withPriority(voiceOf(peer), "pekko://raft@127.0.0.1:700" + i + "/user/raft", 0));
         }
+        server.tell(heartbeat(N2, 1, EntryId.NONE));
+        server.pass(SHORTEST_TIMEOUT + (LONGEST_TIMEOUT - SHORTEST_TIMEOUT) / 8 + 12);
+        assertThat(server.role()).isEqualTo(PreCandidate.NAME);
+    }
+
+    @Test
+    void aDeafVoterIsSkipped() {
+        List.of(N3, N4, N5).forEach(server::deafen);
         server.tell(heartbeat(N2, 1, EntryId.NONE));
         server.pass(SHORTEST_TIMEOUT + (LONGEST_TIMEOUT - SHORTEST_TIMEOUT) / 8 + 12);
         assertThat(server.role()).isEqualTo(PreCandidate.NAME);

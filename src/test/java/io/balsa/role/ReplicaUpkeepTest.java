@@ -17,7 +17,6 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
-import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
@@ -96,8 +95,7 @@ final class ReplicaUpkeepTest {
         server.close();
         server = ServerHarness.with(Map.of("raft.quota", "64 MiB", "raft.verify.interval", "200 ms"));
         lead();
-        server.tell(Hellos.from(voiceOf(N3), "pekko://raft@127.0.0.1:7003/user/raft")
-                .onLink(0, Optional.of(new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, 0))));
+        server.deafen(N3);
         server.announceReplica(
                 N3,
                 new Hello.Replica(

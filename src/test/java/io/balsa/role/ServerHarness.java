@@ -3,6 +3,8 @@ package io.balsa.role;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -75,12 +77,16 @@ final class ServerHarness implements AutoCloseable {
     /** Marks a server that runs the key-value machine. */
     static final String KEY_VALUES = "key-values";
 
+    /** Marks a server that also runs a state machine with this name. */
+    static final String QUEUE = "queue";
+
     private final AtomicLong nanos = new AtomicLong();
     private final Map<NodeId, TestProbe<RaftMessage>> peers = new ConcurrentSkipListMap<>();
     private final SimDisk disk = new SimDisk();
     private final NodeConfig config;
     private final HeldMachine machine = new HeldMachine();
     private final Set<NodeId> silent = new TreeSet<>();
+    private final Set<NodeId> deaf = new TreeSet<>();
     private final Map<NodeId, Hello.Formats> formats = new TreeMap<>();
     private final Map<NodeId, Hello.Replica> replicas = new TreeMap<>();
     private final Map<RaftMessage, Boolean> inBulk = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -89,6 +95,7 @@ final class ServerHarness implements AutoCloseable {
     private final Semaphore sending = new Semaphore(1);
     private final boolean demandsPasses;
     private final boolean hasKeyValues;
+    private final boolean hasQueue;
     private volatile boolean proven;
     private ActorRef<RaftMessage> server;
     private NodeView view;
@@ -107,6 +114,7 @@ final class ServerHarness implements AutoCloseable {
         Map<String, String> own = new TreeMap<>(shown);
         demandsPasses = own.remove(DEMANDS_PASSES) != null;
         hasKeyValues = own.remove(KEY_VALUES) != null;
+        hasQueue = own.remove(QUEUE) != null;
         proven = demandsPasses;
         silent.addAll(List.of(silentOnes));
         Map<String, Object> settings = new TreeMap<>(own);
@@ -130,13 +138,14 @@ final class ServerHarness implements AutoCloseable {
 
     private void start() {
         view = new NodeView();
+        StateMachine main = hasKeyValues ? new KeyValueMachine() : machine;
         Environment environment = new Environment(
                 config.settings(),
                 new WatchedDisk(disk), // the server, its journal and its snapshots each write on their own thread
                 this::link,
                 nanos::get,
                 new SplittableRandom(1),
-                hasKeyValues ? new KeyValueMachine() : machine,
+                hasQueue ? NamedMachines.of(main).with(QUEUE, new HeldMachine()) : main,
                 view,
                 inspection -> {},
                 Trace.NONE,
@@ -200,6 +209,12 @@ final class ServerHarness implements AutoCloseable {
         silent.add(peer);
     }
 
+    /** From now on the peer's {@code Hello} messages show that it hears nothing. The first is sent at once. */
+    void deafen(NodeId peer) {
+        deaf.add(peer);
+        greet();
+    }
+
     void expectEnd() {
         KIT.createTestProbe().expectTerminated(server);
     }
@@ -229,7 +244,8 @@ final class ServerHarness implements AutoCloseable {
                         reads,
                         Optional.ofNullable(replicas.get(peer)),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.of(new Hello.Stamp(0, 0, HELLO.toMillis(), Hello.Stamp.NO_ECHO, 0, 0))
+                                .filter(stamp -> deaf.contains(peer))));
             }
         }
     }
@@ -331,7 +347,7 @@ final class ServerHarness implements AutoCloseable {
         awaitStatus(index + " is not applied", now -> now.applied() >= index);
     }
 
-    private void awaitStatus(String failure, Predicate<AdminReply.Status> condition) {
+    void awaitStatus(String failure, Predicate<AdminReply.Status> condition) {
         long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (!condition.test(status())) {
             if (System.nanoTime() - end > 0) {

@@ -136,6 +136,18 @@ final class StateOnDiskTest {
     }
 
     @Test
+    void aDamagedServerDoesNotCampaignToHandOverToADeafVoter() {
+        server.tell(damage());
+        server.announceReplica(
+                N2,
+                new Hello.Replica(
+                        0, Digests.NONE, true, 1, 0, 1, List.of(), List.of(), DiskQuota.NONE, Optional.empty()));
+        server.deafen(N3);
+
+        assertThat(campaignsWithin(20_000)).isFalse();
+    }
+
+    @Test
     void aDamagedServerEndsWhenTheOthersAreOnlyLearners() {
         Configuration all = Configuration.of(members());
         TreeSet<NodeId> voter = new TreeSet<>(List.of(NodeId.of("n1")));

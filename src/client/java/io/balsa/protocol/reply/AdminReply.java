@@ -246,8 +246,8 @@ public sealed interface AdminReply {
      * @param matchIndex the highest entry known to be on its disk; 0 unless a leader answers
      * @param lastContactMs milliseconds since it was last heard, -1 when never
      * @param bytesInFlight bytes of entries in flight to it; 0 unless a leader answers
-     * @param state on a leader: probing, replicating, installing (§7) or quiet; on other servers: connected or quiet;
-     *     on all: self for the answering server, and set-back for a voter whose disk was set back to an older state and
+     * @param state on a leader: probing, replicating or installing (§7); on other servers: connected; on all: quiet,
+     *     deaf, self for the answering server, and set-back for a voter whose disk was set back to an older state and
      *     that has not been replaced since
      */
     record Peer(
@@ -262,6 +262,9 @@ public sealed interface AdminReply {
             String state) {
         /** The state of a member that has not been heard for some time. */
         public static final String QUIET = "quiet";
+
+        /** The state of a member that is heard, but does not hear the answering server. */
+        public static final String DEAF = "deaf";
 
         public static final String SET_BACK = "set-back";
     }

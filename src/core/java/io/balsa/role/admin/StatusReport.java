@@ -97,6 +97,9 @@ public final class StatusReport {
         if (link.isQuiet()) {
             return AdminReply.Peer.QUIET;
         }
+        if (isDeaf(link.peer())) {
+            return AdminReply.Peer.DEAF;
+        }
         if (known == null) {
             return "connected";
         }
@@ -105,5 +108,11 @@ public final class StatusReport {
             case PROBE -> "probing";
             case SINGLE, REPLICATE -> "replicating";
         };
+    }
+
+    /** A follower that has just started answers its leader sooner than its greetings show that it hears. */
+    private boolean isDeaf(NodeId member) {
+        return !node.peers().worksBothWays(member)
+                && followers.stream().noneMatch(all -> all.reachableMembers().contains(member));
     }
 }

@@ -175,7 +175,7 @@ public final class CampaignTimer {
 
     private boolean isUpAndEligible(NodeId member) {
         return node.configuration().isVoter(member)
-                && !node.peers().isQuiet(member)
+                && node.peers().worksBothWays(member)
                 && node.replica().eligibility(member).mayLead();
     }
 

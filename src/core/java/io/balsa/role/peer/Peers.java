@@ -276,10 +276,10 @@ public final class Peers {
         return links.get(peer);
     }
 
-    /** Whether one of these peers is up and has a higher configured priority as a leader. */
+    /** Whether one of these peers works both ways and has a higher configured priority as a leader. */
     public boolean isAnyPreferred(int priority, Predicate<NodeId> filter) {
         return links.values().stream()
-                .anyMatch(link -> link.priority() > priority && !link.isQuiet() && filter.test(link.peer()));
+                .anyMatch(link -> link.priority() > priority && link.worksBothWays() && filter.test(link.peer()));
     }
 
     /** Whether the peer is silent, or unknown: a peer that has left the cluster may have been dropped. */
@@ -297,9 +297,9 @@ public final class Peers {
         return knows(peer) ? link(peer).lastHello() : Optional.empty();
     }
 
-    /** Whether the peer is up and its priority allows it to lead. */
+    /** Whether the peer works both ways and its priority allows it to lead. */
     public boolean mayLead(NodeId peer) {
-        return !isQuiet(peer) && links.get(peer).priority() > 0;
+        return worksBothWays(peer) && links.get(peer).priority() > 0;
     }
 
     /**

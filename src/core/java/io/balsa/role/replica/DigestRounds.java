@@ -60,7 +60,7 @@ final class DigestRounds {
      * learner, because the leader's state may be the wrong one.
      *
      * @param unsound the members whose states are known to be wrong or old
-     * @param silent the members that are not heard
+     * @param silent the members that are not heard, or do not hear the leader
      */
     Verdict judge(NodeId learner, long after, Configuration members, Set<NodeId> unsound, Set<NodeId> silent) {
         return rounds.tailMap(after, false).descendingMap().values().stream()

@@ -117,6 +117,9 @@ final class LearnerCheck {
                 caughtUpAt.getOrDefault(learner, Long.MAX_VALUE),
                 node.configuration(),
                 unsound.keySet(),
-                own.others.otherMembers().filter(node.peers()::isQuiet).collect(Collectors.toSet()));
+                own.others
+                        .otherMembers()
+                        .filter(member -> !node.peers().worksBothWays(member))
+                        .collect(Collectors.toSet()));
     }
 }

@@ -150,11 +150,11 @@ final class PeerMachines {
 
     private boolean mustWait(String name, Set<NodeId> differing) {
         if (!name.equals(Digests.MAIN)) {
-            // A voter that lacks the machine but is down does not make requests wait: it will keep the commands in its
-            // log.
+            // A voter that lacks the machine but is down or deaf does not make requests wait: it will keep the commands
+            // in its log.
             return differing.stream()
                     .filter(node.configuration()::isVoter)
-                    .anyMatch(voter -> !own.contains(name) || !node.peers().isQuiet(voter));
+                    .anyMatch(voter -> !own.contains(name) || node.peers().worksBothWays(voter));
         }
         Set<NodeId> equal = new HashSet<>(node.configuration().members().keySet());
         return equal.removeAll(differing) && !node.configuration().isQuorum(equal);

@@ -84,7 +84,7 @@ final class Poison {
 
     /**
      * Returns why a command must not be skipped; empty if it may be. It may be skipped only if a majority fails on it
-     * and no member is known to have applied it.
+     * and no member is known to have applied it. A deaf member counts, because what it says of itself is current.
      */
     Optional<String> objectionToSkipping(long index, Hello.Replica own) {
         SortedMap<NodeId, Hello.Replica> members = others.ofMembers();

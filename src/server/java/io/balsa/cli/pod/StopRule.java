@@ -99,7 +99,7 @@ public record StopRule(ClusterView view, long committed, Map<String, Long> stopp
         return fit(voters, other -> !other.equals(id) && stays.test(other));
     }
 
-    /** Returns the voters that have caught up, may lead, stay, and hear enough of their kind. */
+    /** Returns the voters that have caught up, may lead, stay, and reach enough of their kind both ways. */
     List<String> fit(List<ClusterView.Node> voters, Predicate<String> stays) {
         List<ClusterView.Node> fit = voters.stream()
                 .filter(this::hasCaughtUp)
@@ -109,7 +109,7 @@ public record StopRule(ClusterView view, long committed, Map<String, Long> stopp
         int needed = Math.min(fit.size(), voters.size() / 2 + 1);
         return fit.stream()
                 .filter(voter ->
-                        fit.stream().filter(other -> hears(voter, other)).count() >= needed)
+                        fit.stream().filter(other -> isLinked(voter, other)).count() >= needed)
                 .map(ClusterView.Node::id)
                 .toList();
     }
@@ -130,9 +130,9 @@ public record StopRule(ClusterView view, long committed, Map<String, Long> stopp
         return voter.seen().filter(Survey::isHeard).isPresent();
     }
 
-    private static boolean hears(ClusterView.Node voter, ClusterView.Node other) {
+    private static boolean isLinked(ClusterView.Node voter, ClusterView.Node other) {
         return voter.status().orElseThrow().peers().stream()
-                .anyMatch(peer -> peer.node().equals(other.id()) && Survey.isHeard(peer));
+                .anyMatch(peer -> peer.node().equals(other.id()) && Survey.worksBothWays(peer));
     }
 
     private String obstacle(String id, List<ClusterView.Node> voters, List<String> others) {

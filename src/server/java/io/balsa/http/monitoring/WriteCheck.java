@@ -1,6 +1,7 @@
 package io.balsa.http.monitoring;
 
 import io.balsa.client.NodeAdmin;
+import io.balsa.client.Survey;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -8,7 +9,6 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +60,10 @@ final class WriteCheck {
     static Health.Check of(Status own, Map<String, Boolean> full, List<Alarm> ofLeader) {
         List<String> withoutRoom = full.keySet().stream().filter(full::get).toList();
         long voters = own.peers().stream().filter(Peer::voter).count();
-        boolean majorityHasRoom = Collections.frequency(full.values(), false) > voters / 2;
+        long withRoom = own.peers().stream()
+                .filter(peer -> Survey.worksBothWays(peer) && !full.getOrDefault(peer.node(), true))
+                .count();
+        boolean majorityHasRoom = withRoom > voters / 2;
         if (!withoutRoom.isEmpty()
                 && (!majorityHasRoom
                         || own.leader().filter(withoutRoom::contains).isPresent())) {

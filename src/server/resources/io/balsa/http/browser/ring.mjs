@@ -40,10 +40,14 @@ function line(from, to, classes, more) {
   return svg('line', { x1: from.x, y1: from.y, x2: to.x, y2: to.y, class: classes, ...more });
 }
 
+function isCutOff(node) {
+  return node.state === 'quiet' || node.state === 'deaf';
+}
+
 function link(one, other, at, leader) {
   const dead = one.up === false || other.up === false;
   const silent = one.silent.includes(other.id) || other.silent.includes(one.id)
-    || (leader === one && other.state === 'quiet') || (leader === other && one.state === 'quiet');
+    || (leader === one && isCutOff(other)) || (leader === other && isCutOff(one));
   const kind = dead ? 'link dead' : silent ? 'link silent' : leader === one || leader === other ? 'link lead' : 'link';
   const [from, to] = stretch(at.get(one.id), at.get(other.id), 0);
   return line(from, to, kind);

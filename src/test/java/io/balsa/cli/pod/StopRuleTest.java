@@ -31,6 +31,10 @@ final class StopRuleTest {
     private final Map<String, Long> stopping = new HashMap<>(Map.of("c", 5L));
     private List<String> members = List.of("a", "b", "c");
     private Set<String> apart = Set.of();
+
+    /** The sender and the receiver of each direction that is cut. */
+    private Set<String> cutWays = Set.of();
+
     private boolean leaderAnswers = true;
 
     @Test
@@ -70,6 +74,16 @@ final class StopRuleTest {
 
         apart = Set.of("b", "c");
         assertThat(judge("a").when()).isEqualTo(When.NOT_YET);
+    }
+
+    /** Three of the others hear two more each, but only a with b, and d with e, hear each other. */
+    @Test
+    void votersThatAreHeardButDoNotHearAreNoMajority() {
+        members = List.of("a", "b", "c", "d", "e");
+        assertThat(judge("c").when()).isEqualTo(When.NOW);
+
+        cutWays = Set.of("ad", "ae", "db", "eb");
+        assertThat(judge("c").when()).isEqualTo(When.NOT_YET);
     }
 
     @Test
@@ -361,7 +375,9 @@ final class StopRuleTest {
     }
 
     private Peer peer(String of, String id) {
-        boolean quiet = down.contains(id) || (!of.equals(id) && apart.containsAll(List.of(of, id)));
+        boolean quiet = down.contains(id)
+                || cutWays.contains(id + of)
+                || (!of.equals(id) && apart.containsAll(List.of(of, id)));
         long match = behind.contains(id) ? 99 : 100;
         return new Peer(
                 id,
@@ -372,6 +388,6 @@ final class StopRuleTest {
                 match,
                 0,
                 0,
-                quiet ? Peer.QUIET : "connected");
+                quiet ? Peer.QUIET : cutWays.contains(of + id) ? "deaf" : "connected");
     }
 }

@@ -247,6 +247,16 @@ final class HealthTest {
     }
 
     @Test
+    void theRoomOfADeafVoterCommitsNothing() {
+        List<Peer> peers = List.of(SELF, peer("n2", true, 0, "replicating"), peer("n3", true, 0, "deaf"));
+        Status leader = status("n1", Optional.of("n1"), true, 100, 0, peers);
+
+        assertThat(WriteCheck.of(leader, Map.of("n1", false, "n2", true, "n3", false), List.of())
+                        .ok())
+                .isFalse();
+    }
+
+    @Test
     void entriesThatWaitAreUnhealthyOnlyWhenNoneIsAppliedForLong() {
         AtomicLong clock = new AtomicLong();
         long minute = Duration.ofMinutes(1).toNanos();
