@@ -8,7 +8,6 @@ import io.balsa.protocol.QuotaOffer.Room;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.role.state.Node;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,12 +23,6 @@ import java.util.stream.Stream;
  * sizes of the member's groups.
  */
 final class SharedQuota {
-    /** How long commands wait for a larger allotment before the replicas may refuse them. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-
-    /** An offer that keeps commands waiting for so long is outdated, whatever the cause. */
-    private static final Duration LONGEST_STALL = PATIENCE.dividedBy(2);
-
     /** After so many rounds of greetings, the offers of the other members know what this node has seen. */
     private static final int ROUNDS_FOR_OFFERS = 4;
 
@@ -38,6 +31,7 @@ final class SharedQuota {
     private final AppliedIndex applied;
     private final Resource resource;
     private final QuotaPool pool;
+    private final RoomWait wait;
     private Room own = Room.fixed(0);
 
     /** The smallest ceiling of any member; 0 for none. */
@@ -46,19 +40,8 @@ final class SharedQuota {
     /** The most growth that the commands of this round could have caused at once; 0 without commands. */
     private long burst;
 
-    /** The last limit that was too small, and when that was first and last seen. */
-    private long scarceLimit = -1;
-
-    /** A wait does not go on into another term, because no limit can rise without a leader. */
-    private long scarceTerm;
-
-    private long scarceSince;
-    private long scarceUntil;
     private long roundsSinceFull;
     private OptionalLong withheld = OptionalLong.empty();
-
-    /** When commands had last waited for {@link #LONGEST_STALL}; empty if that was not recently. */
-    private OptionalLong stalledAt = OptionalLong.empty();
 
     SharedQuota(Node node, PeerReplicas others, AppliedIndex applied, Resource resource, QuotaPool pool) {
         this.node = node;
@@ -66,6 +49,7 @@ final class SharedQuota {
         this.applied = applied;
         this.resource = resource;
         this.pool = pool;
+        this.wait = new RoomWait(node);
     }
 
     Room offer() {
@@ -82,9 +66,6 @@ final class SharedQuota {
         long used = used();
         long demand = demand(used);
         burst = 0;
-        if (stalledAt.isPresent() && !node.clock().isWithin(PATIENCE, stalledAt.getAsLong())) {
-            stalledAt = OptionalLong.empty();
-        }
         pool.watch(node.settings().group(), this::used);
         Room given = pool.offer(
                 node.settings().group(),
@@ -141,7 +122,7 @@ final class SharedQuota {
     /** A shard that rested with room in transit would free it late, because a node checks many shards in turns. */
     boolean hasWork() {
         return own.demand() > 0
-                || stalledAt.isPresent()
+                || wait.hasStalled()
                 || isReachedBy(used())
                 || pool.isOutdated(node.settings().group());
     }
@@ -198,8 +179,7 @@ final class SharedQuota {
     private boolean isOutdated(NodeId member, Room offer) {
         return !isReached(member)
                 || pool.withheldOn(member) > 0
-                || (stalledAt.isPresent()
-                        && estimate(member).stream().anyMatch(room -> room.offered() > offer.offered()));
+                || (wait.hasStalled() && estimate(member).stream().anyMatch(room -> room.offered() > offer.offered()));
     }
 
     private Optional<Room> offerOf(NodeId member) {
@@ -235,20 +215,14 @@ final class SharedQuota {
         return limit() > 0 && size >= limit();
     }
 
-    /** Data that another group has just deleted counts before the offers show it. */
+    /**
+     * Withheld room may come at any moment, because a node that is back can lead before it has current sizes. Data that
+     * another group has just deleted counts before the offers show it.
+     */
     private boolean mayRiseSoon() {
-        boolean hasRoom = fullMembers().findAny().isEmpty() || (roundsSinceFull < ROUNDS_FOR_OFFERS && pool.hasRoom());
-        boolean isNewWait = limit() > scarceLimit || node.currentTerm() != scarceTerm;
-        if (!hasRoom || isNewWait || !node.clock().isWithin(PATIENCE, scarceUntil)) {
-            scarceSince = node.clock().now();
-        }
-        scarceLimit = limit();
-        scarceTerm = node.currentTerm();
-        scarceUntil = node.clock().now();
-        if (!node.clock().isWithin(LONGEST_STALL, scarceSince)) {
-            stalledAt = OptionalLong.of(scarceUntil);
-        }
-        return hasRoom && node.clock().isWithin(PATIENCE, scarceSince);
+        boolean hasRoom = fullMembers().allMatch(member -> pool.withheldOn(member) > 0)
+                || (roundsSinceFull < ROUNDS_FOR_OFFERS && pool.hasRoom());
+        return wait.goesOn(hasRoom, limit(), used());
     }
 
     /** Returns the alarm for a state that has reached its limit, and gets no more. */

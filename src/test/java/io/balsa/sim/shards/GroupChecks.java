@@ -66,6 +66,7 @@ final class GroupChecks {
         private Optional<Inspection> inspection = Optional.empty();
         private Optional<Leadership> leadership = Optional.empty();
         private boolean hasUsedFolder;
+        private long recoveredIndex;
 
         private Server(ShardedNode node) {
             this.node = node;
@@ -79,6 +80,11 @@ final class GroupChecks {
             } catch (Violation violation) {
                 throw new Violation("in " + group, violation);
             }
+        }
+
+        /** Returns the index of the last entry that its folder had at the last start. */
+        long recoveredIndex() {
+            return recoveredIndex;
         }
 
         void stopped() {
@@ -99,6 +105,7 @@ final class GroupChecks {
         @Override
         public void recovered(Inspection now) {
             inspection = Optional.of(now);
+            recoveredIndex = now.durable().index();
             hasUsedFolder = true;
             if (isOn) {
                 safety.recoveredInNode(this);

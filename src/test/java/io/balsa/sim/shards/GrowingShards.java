@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
+import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.server.SimEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,13 +22,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * One seed in which shards grow while links fail. It checks both promises of the manual: no node holds much more than
- * its quota, and a shard with a sound majority gets its part of the free room.
+ * One seed in which shards grow while links fail, and after they have healed. It checks both promises of the manual: no
+ * node holds much more than its quota, and a shard with a sound majority gets its part of the free room.
  */
 public final class GrowingShards {
     private static final ShardSet SET = new ShardSet("accounts", 4, 3);
@@ -36,8 +42,11 @@ public final class GrowingShards {
 
     private static final int ROUNDS_WITH_FAULT = 60;
 
-    /** A split lasts so much longer, so that its two sides could exceed the quota together. */
-    private static final int MORE_ROUNDS_WITH_SPLIT = 90;
+    /** Some faults matter only when a node is nearly full, and last so much longer. */
+    private static final int MORE_ROUNDS_TO_FILL = 90;
+
+    private static final int ROUNDS_TO_NOTICE = 8;
+    private static final int ROUNDS_TO_HEAL = 15;
 
     /** The part of the promised room that a shard must have before it refuses a write or stops growing. */
     private static final double NEARLY_ALL = 0.85;
@@ -53,7 +62,13 @@ public final class GrowingShards {
     private final Map<NodeId, Long> usedBeforeFault = new HashMap<>();
     private final Map<String, Set<NodeId>> setBack = new HashMap<>();
     private final Set<String> refused = new HashSet<>();
+    private final Set<Situation> reached = EnumSet.noneOf(Situation.class);
     private List<String> growing;
+    private List<NodeId> minority = List.of();
+    private List<NodeId> stuck = List.of();
+
+    /** The highest offer of the stuck node for each group. */
+    private final Map<String, Long> offersOfStuck = new HashMap<>();
 
     /** The most parts into which the faults so far may have divided the free room. */
     private int parts = 1;
@@ -61,15 +76,42 @@ public final class GrowingShards {
     private boolean hasRestarted;
 
     private enum Fault {
-        DEAF_NODE,
-        SPLIT,
-        ONE_WAY_LINKS,
-        ONE_WAY_SPLIT,
-        MUTE_NODE;
+        DEAF_NODE(Situation.GROWTH_BESIDE_A_DEAF_NODE),
+        SPLIT(Situation.GROWTH_ON_BOTH_SIDES_OF_A_SPLIT),
+        ONE_WAY_LINKS(Situation.GROWTH_BESIDE_A_ONE_WAY_LINK),
+        ONE_WAY_SPLIT(Situation.GROWTH_ON_BOTH_SIDES_OF_A_ONE_WAY_SPLIT),
+        MUTE_NODE(Situation.GROWTH_BESIDE_A_MUTE_NODE),
+        /** A node hears greetings, but gets no entries. */
+        STUCK_NODE(Situation.GROWTH_BEYOND_THE_OFFER_OF_A_STUCK_NODE);
+
+        private final Situation aim;
+
+        Fault(Situation aim) {
+            this.aim = aim;
+        }
+
+        static List<Fault> ofLinks() {
+            return List.of(DEAF_NODE, SPLIT, ONE_WAY_LINKS, ONE_WAY_SPLIT, MUTE_NODE);
+        }
 
         boolean isSplit() {
             return this == SPLIT || this == ONE_WAY_SPLIT;
         }
+    }
+
+    /** What the seeds exist for. Each counts only when its effect was seen. */
+    public enum Situation {
+        GROWTH_BESIDE_A_DEAF_NODE,
+        GROWTH_BESIDE_A_MUTE_NODE,
+        GROWTH_BESIDE_A_ONE_WAY_LINK,
+        GROWTH_ON_BOTH_SIDES_OF_A_SPLIT,
+        GROWTH_ON_BOTH_SIDES_OF_A_ONE_WAY_SPLIT,
+        GROWTH_BEYOND_THE_OFFER_OF_A_STUCK_NODE,
+        GROWTH_BESIDE_A_REPLICA_MARKED_AS_SET_BACK,
+        GROWTH_AFTER_A_RESTART_IN_A_FAULT,
+        REFUSAL_FOR_A_FULL_NODE,
+        REFUSAL_FOR_WITHHELD_ROOM,
+        GROWTH_INTO_WITHHELD_ROOM_AFTER_HEALING
     }
 
     private GrowingShards(long seed, int nodes) {
@@ -84,12 +126,21 @@ public final class GrowingShards {
         growing = SET.groups();
     }
 
-    public static void play(long seed) {
-        Fault fault = Fault.values()[(int) ((seed - 1) % Fault.values().length)];
-        new GrowingShards(seed, fault.isSplit() || seed % 2 == 0 ? 5 : 3).play(fault, seed % 3 == 0);
+    /** Plays a seed, and returns the situations that it has reached. */
+    public static Set<Situation> play(long seed) {
+        List<Fault> ofLinks = Fault.ofLinks();
+        Fault fault = seed % 7 == 0 ? Fault.STUCK_NODE : ofLinks.get((int) ((seed - 1) % ofLinks.size()));
+        GrowingShards run = new GrowingShards(seed, fault.isSplit() || seed % 2 == 0 ? 5 : 3);
+        run.prepare(seed % 3 == 0);
+        if (fault == Fault.SPLIT && seed % 2 == 0) {
+            run.growing = SET.groups(); // so that most splits have a growing shard on each side
+        }
+        run.growUnder(fault);
+        run.growAfterHealing();
+        return run.reached;
     }
 
-    private void play(Fault fault, boolean setsBack) {
+    private void prepare(boolean setsBack) {
         grow(2, 1);
         all.forEach(node -> usedBeforeFault.put(node, usedOn(node)));
         if (setsBack) {
@@ -98,28 +149,110 @@ public final class GrowingShards {
         grow(5, 1);
         growing = shuffled(SET.groups()).subList(0, 1 + random.nextInt(SET.count()));
         if (random.nextInt(4) == 0) {
-            cut(shuffled(List.of(Fault.values())).get(0));
+            cut(shuffled(Fault.ofLinks()).get(0));
             grow(15, COMMANDS_IN_ROUND);
             network.heal();
         }
+    }
+
+    private void growUnder(Fault fault) {
         cut(fault);
-        grow(ROUNDS_WITH_FAULT / 3, COMMANDS_IN_ROUND);
+        grow(ROUNDS_TO_NOTICE, COMMANDS_IN_ROUND);
+        Map<String, Long> before = sizes();
+        grow(ROUNDS_WITH_FAULT / 3 - ROUNDS_TO_NOTICE, COMMANDS_IN_ROUND);
+        Map<String, Long> beforeRestart = sizes();
         if (random.nextInt(6) == 0) {
             restart(cluster.node(shuffled(all).get(0)));
         }
         grow(ROUNDS_WITH_FAULT * 2 / 3 - LAST_ROUNDS, COMMANDS_IN_ROUND);
-        grow(fault.isSplit() ? MORE_ROUNDS_WITH_SPLIT : 0, COMMANDS_IN_ROUND);
+        grow(fault.isSplit() || fault == Fault.STUCK_NODE ? MORE_ROUNDS_TO_FILL : 0, COMMANDS_IN_ROUND);
         requireGrowth();
-        assertThat(cluster.nodes())
-                .allSatisfy(node -> assertThat(node.failure()).isEmpty());
+        List<String> grown = grownSince(before);
+        note(fault.aim, grown.stream().anyMatch(group -> hasFelt(fault, group, grown)));
+        note(
+                Situation.GROWTH_AFTER_A_RESTART_IN_A_FAULT,
+                hasRestarted && !grownSince(beforeRestart).isEmpty());
+        note(
+                Situation.GROWTH_BESIDE_A_REPLICA_MARKED_AS_SET_BACK,
+                grown.stream().anyMatch(group -> !markedAsSetBack(group).isEmpty()));
+    }
+
+    /** Whether a shard that has grown had to get past the fault. */
+    private boolean hasFelt(Fault fault, String group, List<String> grown) {
+        return switch (fault) {
+            case SPLIT, ONE_WAY_SPLIT ->
+                isLedByMinority(group)
+                        && grown.stream()
+                                .anyMatch(other -> !isLedByMinority(other)
+                                        && !Collections.disjoint(nodesOf(group), nodesOf(other)));
+            case STUCK_NODE ->
+                cluster.sizeOf(group) - ShardCode.COMMAND_BYTES > offersOfStuck.getOrDefault(group, Long.MAX_VALUE);
+            case DEAF_NODE, MUTE_NODE, ONE_WAY_LINKS ->
+                nodesOf(group).stream()
+                        .flatMap(node -> cluster.node(node).shards().led().stream())
+                        .filter(report -> report.group().equals(group))
+                        .anyMatch(report -> report.silent().stream().anyMatch(node -> !areLinked(report.node(), node)));
+        };
+    }
+
+    private boolean isLedByMinority(String group) {
+        return nodesOf(group).stream().filter(minority::contains).count() > SET.replicas() / 2;
+    }
+
+    /** Ends all faults. Each shard must then get all the room that is left. */
+    private void growAfterHealing() {
+        List<String> heldBack = growing.stream().filter(this::wasHeldBack).toList();
+        Map<String, Long> before = sizes();
+        network.heal();
+        cluster.nodes().forEach(node -> node.drop(any -> false));
+        stuck = List.of();
+        grow(ROUNDS_TO_HEAL, COMMANDS_IN_ROUND);
+        replaceSetBack();
+        parts = 1;
+        refused.clear();
+        growing.forEach(group -> cluster.refusals(group).clear());
+        requireGrowth();
+        note(Situation.GROWTH_INTO_WITHHELD_ROOM_AFTER_HEALING, !Collections.disjoint(heldBack, grownSince(before)));
+    }
+
+    private void replaceSetBack() {
+        ShardOperator operator = new ShardOperator(cluster);
+        for (String group : new TreeSet<>(setBack.keySet())) {
+            setBack.get(group).forEach(node -> operator.replaceIfLost(group, cluster.node(node)));
+        }
+        grow(setBack.isEmpty() ? 0 : ROUNDS_TO_HEAL, COMMANDS_IN_ROUND);
+        setBack.clear();
+    }
+
+    private boolean wasHeldBack(String group) {
+        return cluster.refusals(group).stream()
+                .anyMatch(refusal -> refusal.nextStep().equals(RefusedCommand.RECONNECT));
+    }
+
+    private void note(Situation situation, boolean isSeen) {
+        if (isSeen) {
+            reached.add(situation);
+        }
+    }
+
+    private Map<String, Long> sizes() {
+        return growing.stream().collect(Collectors.toMap(group -> group, cluster::sizeOf));
+    }
+
+    private List<String> grownSince(Map<String, Long> before) {
+        return growing.stream()
+                .filter(group -> cluster.sizeOf(group) > before.get(group))
+                .toList();
     }
 
     private void requireGrowth() {
-        Map<String, Long> before = growing.stream().collect(Collectors.toMap(group -> group, cluster::sizeOf));
+        Map<String, Long> before = sizes();
         grow(LAST_ROUNDS, COMMANDS_IN_ROUND);
         growing.stream()
                 .filter(group -> hasSoundMajority(group) && cluster.sizeOf(group) == before.get(group))
                 .forEach(group -> requireRoom(group, "has stopped"));
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.failure()).isEmpty());
     }
 
     /** Puts older copies in the place of the node's shards, or of all its folders. */
@@ -127,13 +260,57 @@ public final class GrowingShards {
         Predicate<String> groups = random.nextBoolean() ? SET.groups()::contains : any -> true;
         Runnable restore = node.snapshotOf(groups);
         grow(2, 1);
+        Map<String, Long> synced = node.storedShards().stream()
+                .collect(Collectors.toMap(group -> group, group -> durableIndex(node, group)));
         restore.run();
         grow(5, 1);
         node.boot();
-        SET.groups().forEach(group -> setBack.put(group, Set.of(node.id())));
+        requireLoss(node, synced);
+        SET.groups().stream()
+                .filter(group -> nodesOf(group).contains(node.id()))
+                .forEach(group -> setBack.put(group, Set.of(node.id())));
         if (groups.test(SimEnvironment.GROUP)) {
             setBack.put(SimEnvironment.GROUP, Set.of(node.id()));
         }
+    }
+
+    /** Each replica must come back without entries that it had synced. */
+    private void requireLoss(ShardedNode node, Map<String, Long> synced) {
+        assertThat(synced).isNotEmpty();
+        new TreeMap<>(synced).forEach((group, index) -> {
+            cluster.environment()
+                    .runtime()
+                    .runUntil(() -> node.inspection(group).isPresent(), Duration.ofSeconds(10));
+            assertThat(node.server(group).recoveredIndex())
+                    .as("the log of %s on %s, which was set back", group, node.id())
+                    .isLessThan(index);
+        });
+    }
+
+    private static long durableIndex(ShardedNode node, String group) {
+        return node.inspection(group).orElseThrow().durable().index();
+    }
+
+    private List<NodeId> markedAsSetBack(String group) {
+        return nodesOf(group).stream()
+                .filter(replica -> nodesOf(group).stream()
+                        .flatMap(node -> cluster.node(node).inspection(group).stream())
+                        .anyMatch(server -> server.configuration().isSetBack(replica)))
+                .toList();
+    }
+
+    /** Drops the entries for a node, and notes the offers that it goes on sending. */
+    private void stick(NodeId node) {
+        stuck = List.of(node);
+        all.forEach(receiver -> cluster.node(receiver).drop(message -> {
+            if (message instanceof Hello hello && hello.sender().from().equals(node)) {
+                hello.replica()
+                        .flatMap(Hello.Replica::quotaOffer)
+                        .ifPresent(offer -> offersOfStuck.merge(
+                                hello.sender().group(), offer.heap().offered(), Math::max));
+            }
+            return receiver.equals(node) && message instanceof AppendEntries.Request;
+        }));
     }
 
     private void restart(ShardedNode node) {
@@ -144,13 +321,14 @@ public final class GrowingShards {
 
     private void cut(Fault fault) {
         List<NodeId> nodes = shuffled(all);
-        int few = fault == Fault.DEAF_NODE || fault == Fault.MUTE_NODE ? 1 : nodes.size() / 2;
-        List<NodeId> minority = nodes.subList(0, few);
+        int few = fault.isSplit() ? nodes.size() / 2 : 1;
+        minority = nodes.subList(0, few);
         List<NodeId> majority = nodes.subList(few, nodes.size());
         switch (fault) {
             case DEAF_NODE, ONE_WAY_SPLIT -> cut(majority, minority);
             case MUTE_NODE -> cut(minority, majority);
             case SPLIT -> network.partition(minority, all);
+            case STUCK_NODE -> stick(nodes.get(0));
             case ONE_WAY_LINKS ->
                 IntStream.rangeClosed(0, random.nextInt(3))
                         .mapToObj(link -> shuffled(all))
@@ -180,6 +358,7 @@ public final class GrowingShards {
     private boolean hasSoundMajority(String group) {
         List<NodeId> sound = new ArrayList<>(nodesOf(group));
         sound.removeAll(setBack.getOrDefault(group, Set.of()));
+        sound.removeAll(stuck);
         return sound.stream()
                 .anyMatch(one -> sound.stream().anyMatch(other -> !one.equals(other) && areLinked(one, other)));
     }
@@ -191,8 +370,13 @@ public final class GrowingShards {
             all.forEach(this::requireLimit);
             growing.stream()
                     .filter(group -> !cluster.refusals(group).isEmpty() && refused.add(group))
-                    .forEach(group -> requireRoom(group, "refuses writes"));
+                    .forEach(this::onFirstRefusal);
         }
+    }
+
+    private void onFirstRefusal(String group) {
+        requireRoom(group, "refuses writes");
+        reached.add(wasHeldBack(group) ? Situation.REFUSAL_FOR_WITHHELD_ROOM : Situation.REFUSAL_FOR_A_FULL_NODE);
     }
 
     private void requireLimit(NodeId node) {
@@ -207,8 +391,14 @@ public final class GrowingShards {
                 .max()
                 .orElseThrow();
         assertThat(best)
-                .as("%s %s although its nodes have room", group, failure)
+                .as(() -> group + " " + failure + " although its nodes have room: " + describe(group))
                 .isGreaterThanOrEqualTo(NEARLY_ALL);
+    }
+
+    private String describe(String group) {
+        return cluster.refusals(group).stream().findFirst() + ", with the sizes "
+                + SET.groups().stream().map(cluster::sizeOf).toList() + " on " + layout.replicas() + ", and "
+                + minority + " cut off";
     }
 
     /** Each group counts with a small guaranteed size, however empty it is. */
