@@ -234,7 +234,8 @@ final class OutdatedOffersTest {
         cluster.nodes().forEach(ShardedNode::kill);
         cluster.bootAll();
         pass(3000);
-        assertThat(layout.replicas().get(0)).doesNotContain(cluster.awaitServed(List.of(SECOND)).get(SECOND));
+        assertThat(layout.replicas().get(0))
+                .doesNotContain(cluster.awaitServed(List.of(SECOND)).get(SECOND));
 
         fill(SECOND);
         write(SECOND, 25);

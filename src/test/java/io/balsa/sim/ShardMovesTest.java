@@ -52,6 +52,9 @@ final class ShardMovesTest {
             cluster.found().replicas().get(0).stream().map(cluster::node).toList();
     private final ShardedNode node = replicas.get(0);
 
+    /** The last greeting of each member of the main group that has reached {@link #node} before it was drained. */
+    private final Map<NodeId, Hello> known = new TreeMap<>();
+
     @Test
     void aLeaderThatIsToLeaveHandsOverOnlyToNodesThatStay() {
         cluster.load(LONG_ENOUGH.multipliedBy(2));
@@ -173,9 +176,13 @@ final class ShardMovesTest {
         Map<NodeId, Hello> missed = new TreeMap<>();
         node.drop(ShardMovesTest::isOfMain);
         cluster.load(LONG_ENOUGH); // so that another node leads
-        node.drop(message -> message instanceof Hello hello
-                && isOfMain(hello)
-                && missed.put(hello.sender().from(), hello) != null);
+        node.drop(message -> {
+            if (!(message instanceof Hello hello) || !isOfMain(hello)) {
+                return false;
+            }
+            missed.put(hello.sender().from(), hello);
+            return known.putIfAbsent(hello.sender().from(), hello) != null;
+        });
         operator.drain(node);
         operator.awaitWhole(SET.groups());
         cluster.load(LONG_ENOUGH);
@@ -188,12 +195,15 @@ final class ShardMovesTest {
                 || (message instanceof Hello hello && hello.sender().group().equals(MAIN));
     }
 
-    /** No plan counts on a deaf node, so this one gets the stamps of greetings, but nothing about the shards. */
+    /**
+     * No plan counts on a deaf node, so this one gets the stamps of greetings, with the reports that it has already.
+     * Without any, it would forget those, and could not read the changes in a late greeting.
+     */
     private boolean passesWithoutNews(Object message) {
         if (!(message instanceof Hello hello)) {
             return false;
         }
-        Hello bare = new Hello(
+        Hello stale = new Hello(
                 hello.sender(),
                 hello.bootstrap(),
                 hello.fresh(),
@@ -201,14 +211,14 @@ final class ShardMovesTest {
                 hello.priority(),
                 hello.offer(),
                 hello.formats(),
-                Optional.empty(),
+                known.get(hello.sender().from()).replica(),
                 hello.standing(),
                 hello.stamp(),
                 Optional.empty());
-        if (!bare.equals(hello)) {
-            node.receive(bare);
+        if (!stale.equals(hello)) {
+            node.receive(stale);
         }
-        return bare.equals(hello);
+        return stale.equals(hello);
     }
 
     /** Drains three other nodes, so that this one gets all shards. */
@@ -236,6 +246,11 @@ final class ShardMovesTest {
         cluster.load(LONG_ENOUGH);
 
         moveAllBack();
+        old.forEach(node::receive);
+        cluster.load(Duration.ofMillis(400));
+        assertThat(node.shards().map().leader(FIRST))
+                .as("the node believes that the shard has left it")
+                .hasValueSatisfying(report -> assertThat(report.order().nodes()).doesNotContain(node.id()));
         deliverLate(old);
 
         assertThat(node.storedShards()).isEqualTo(SET.groups());
