@@ -223,6 +223,19 @@ final class OutdatedOffersTest {
         growTo(FIRST, ShardCode.EMPTIED_AT);
     }
 
+    @Test
+    void theSizeThatADeafNodeRemembersReservesNoRoom() {
+        start(3, 2, ShardCode.EMPTYING);
+        growTo(SECOND, ShardCode.EMPTIED_AT - 2000);
+        deafen(List.of(follower()));
+        growTo(SECOND, ShardCode.EMPTIED_AT);
+        pass(3000);
+
+        ShardedNode leader = cluster.node(layout.replicas().get(0).get(0));
+        assertThat(leader.inspection(FIRST).orElseThrow().replicaStatus().quotaBytes())
+                .isGreaterThan(QUOTA * 9 / 10);
+    }
+
     /** The leader has restarted, and has never had a report of the other shard, which has lost its majority. */
     @Test
     void aLeaderThatLacksASizeOverrulesNoOffer() {

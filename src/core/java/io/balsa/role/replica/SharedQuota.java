@@ -31,7 +31,7 @@ final class SharedQuota {
     private final AppliedIndex applied;
     private final Resource resource;
     private final QuotaPool pool;
-    private final RoomWait wait;
+    private final RoomWait wait = new RoomWait();
     private Room own = Room.fixed(0);
 
     /** The smallest ceiling of any member; 0 for none. */
@@ -49,7 +49,6 @@ final class SharedQuota {
         this.applied = applied;
         this.resource = resource;
         this.pool = pool;
-        this.wait = new RoomWait(node);
     }
 
     Room offer() {
@@ -122,7 +121,7 @@ final class SharedQuota {
     /** A shard that rested with room in transit would free it late, because a node checks many shards in turns. */
     boolean hasWork() {
         return own.demand() > 0
-                || wait.hasStalled()
+                || wait.hasStalled(node.clock().now())
                 || isReachedBy(used())
                 || pool.isOutdated(node.settings().group());
     }
@@ -179,7 +178,8 @@ final class SharedQuota {
     private boolean isOutdated(NodeId member, Room offer) {
         return !isReached(member)
                 || pool.withheldOn(member) > 0
-                || (wait.hasStalled() && estimate(member).stream().anyMatch(room -> room.offered() > offer.offered()));
+                || (wait.hasStalled(node.clock().now())
+                        && estimate(member).stream().anyMatch(room -> room.offered() > offer.offered()));
     }
 
     private Optional<Room> offerOf(NodeId member) {
@@ -222,7 +222,8 @@ final class SharedQuota {
     private boolean mayRiseSoon() {
         boolean hasRoom = fullMembers().allMatch(member -> pool.withheldOn(member) > 0)
                 || (roundsSinceFull < ROUNDS_FOR_OFFERS && pool.hasRoom());
-        return wait.goesOn(hasRoom, limit(), used());
+        return wait.goesOn(
+                hasRoom, limit(), used(), node.currentTerm(), node.clock().now());
     }
 
     /** Returns the alarm for a state that has reached its limit, and gets no more. */
