@@ -475,6 +475,7 @@
       <id>peers</id>
       <modules>
         <module>src/peers</module>
+        <module>src/peers/application</module>
       </modules>
     </profile>
     <!-- Adds the long unit tests and the integration tests; see src/test/pom.xml. -->

@@ -9,22 +9,26 @@ home=${home%/bin/*}
 . "$home/bin/java.sh"
 
 # All nodes run in namespaces of their own: no port is open to the outside, and no process outlives this script.
-isolated='unshare --map-root-user --net --pid --mount-proc --kill-child'
+# Root needs no user namespace, in which it could not start PostgreSQL as another user.
+isolated='unshare --net --ipc --pid --mount-proc --kill-child'
+$isolated true 2>/dev/null || isolated="$isolated --map-root-user"
 PATH=$PATH:/usr/sbin
 $isolated ip link set lo up || fail "cannot make a network namespace" "install util-linux and iproute2, or run this as root"
 command -v cc >/dev/null || fail "there is no cc" "install a C compiler, such as gcc"
 
 find_jars
 built=$home/target/peers
+application=$built-application
 dongting=${HOME:-}/.m2/repository/com/github/dtprj
-if [ ! -f "$built/classpath" ] ||
-    [ -n "$(find "$home/src/peers" "$lib"/*.jar "$dongting" -cnewer "$built/classpath" 2>/dev/null | head -n 1)" ]; then
+if [ ! -f "$application/classpath" ] ||
+    [ -n "$(find "$home/src/peers" "$lib"/*.jar "$dongting" -cnewer "$application/classpath" 2>/dev/null | head -n 1)" ]; then
     echo "compiling the drivers" >&2
-    "$home/src/build/maven.sh" -Ppeers -Dmaven.test.skip -pl src/peers -am compile ||
+    "$home/src/build/maven.sh" -Ppeers -Dmaven.test.skip -pl src/peers/application -am compile ||
         fail "the build has failed" "run it by itself: mvn -Ppeers -Dmaven.test.skip compile"
 fi
 
 folder=$(mktemp -d "${TMPDIR:-/tmp}/balsa-compare.XXXXXX")
+chmod go+x "$folder" # for the user of PostgreSQL
 running=
 clean() {
     code=$?
@@ -42,6 +46,7 @@ cc -O2 -Wall -shared -fPIC -o "$folder/slow-sync.so" "$home/src/peers/c/slow-syn
 
 $isolated "$java" -XX:+UseG1GC -Dcompare.distribution="${lib%/lib}" -Dcompare.folder="$folder" \
     -Dcompare.commit="$(git -C "$home" describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)" \
+    -Dcompare.application="$application/classes:$(cat "$application/classpath")" \
     -cp "$built/classes:$(cat "$built/classpath")" io.balsa.peers.Compare "$@" &
 running=$!
 code=0

@@ -3,6 +3,9 @@ package io.balsa.peers;
 import io.balsa.peers.library.LibrarySuites;
 import io.balsa.peers.run.Child;
 import io.balsa.peers.run.Plan;
+import io.balsa.peers.run.Suite;
+import io.balsa.peers.server.LargeJournal;
+import io.balsa.peers.server.PersistenceSuite;
 import io.balsa.peers.server.ServerSuites;
 import io.balsa.peers.server.StartSuite;
 import java.io.IOException;
@@ -48,6 +51,11 @@ public final class Compare implements Callable<Integer> {
         new LibrarySuites(plan).run();
         new ServerSuites(plan).run();
         new StartSuite(plan).run();
+        if (plan.gigabytes().isPresent()) {
+            new LargeJournal(plan).run(plan.gigabytes().get());
+        } else if (plan.has(Suite.PERSISTENCE)) {
+            new PersistenceSuite(plan).run();
+        }
         return 0;
     }
 

@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
-/** The three processes of a {@link Subject}. */
+/** The servers of a {@link Subject}. */
 public abstract class Nodes {
     /** All ports are free, because the comparison has a network namespace of its own. */
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000);
@@ -19,9 +20,13 @@ public abstract class Nodes {
     private final Map<Place, Child> running = new HashMap<>();
 
     protected Nodes(Subject subject) {
+        this(subject, 3);
+    }
+
+    protected Nodes(Subject subject, int size) {
         int port = NEXT_PORT.getAndAdd(10);
         this.subject = subject;
-        this.first = new Place(1, port, Child.FOLDER.resolve("cluster-" + port));
+        this.first = new Place(1, size, port, Child.FOLDER.resolve("cluster-" + port));
     }
 
     protected abstract ProcessBuilder command(Place place) throws IOException;
@@ -47,7 +52,7 @@ public abstract class Nodes {
         return running.get(place);
     }
 
-    /** Waits until all three nodes run and one of them leads. */
+    /** Waits until all nodes run and one of them leads. */
     public final Place leader() throws Exception {
         for (long end = System.nanoTime() + Child.LIMIT.toNanos(); System.nanoTime() - end < 0; Thread.sleep(100)) {
             List<Place> leaders = leaders();
@@ -70,15 +75,15 @@ public abstract class Nodes {
     }
 
     public final Place follower() throws Exception {
-        return first.all().get(leader().number() % 3);
+        return first.all().get(leader().number() % first.size());
     }
 
-    /** The processor time of the three processes so far. */
+    /** The processor time of the servers and their running children so far. */
     public final Duration processorTime() {
-        return Turns.processorTime(running.values().stream().map(Child::handle));
+        return Turns.processorTime(running.values().stream().map(Child::handle).flatMap(server -> Stream.concat(Stream.of(server), server.children())));
     }
 
-    /** Sends a signal to the three processes, such as STOP or CONT. */
+    /** Sends a signal to the servers, such as STOP or CONT. */
     public final void signal(String name) throws IOException, InterruptedException {
         Child.run("kill -" + name + " "
                 + first.join(" ", place -> Long.toString(at(place).handle().pid())));

@@ -23,8 +23,14 @@ public final class Orders {
                 System.out.println("= " + taker.answer(line.split(" ", -1)));
             }
         } catch (Exception | Error failure) {
-            LoggerFactory.getLogger(Orders.class).error("this process has failed", failure);
+            fail("this process has failed", failure);
         }
+        Runtime.getRuntime().halt(1);
+    }
+
+    /** Ends this process, from any thread. */
+    public static void fail(String what, Throwable cause) {
+        LoggerFactory.getLogger(Orders.class).error(what, cause);
         Runtime.getRuntime().halt(1);
     }
 }

@@ -5,15 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Where a node runs. The nodes of a cluster differ in their hosts, and clusters in their ports.
  *
- * @param number 1, 2 or 3
+ * @param number from 1 to the size
+ * @param size the number of nodes in the cluster
  * @param port the first of ten that the node may use
  */
-public record Place(int number, int port, Path clusterFolder) {
+public record Place(int number, int size, int port, Path clusterFolder) {
     /** The timing of the systems that have such settings, in milliseconds. It is Balsa's default. */
     public static final int HEARTBEAT = 100;
 
@@ -21,19 +22,19 @@ public record Place(int number, int port, Path clusterFolder) {
 
     /** Reads an {@link #argument}. */
     public static Place parse(String argument) {
-        String[] parts = argument.split(",", 3);
-        return new Place(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Path.of(parts[2]));
+        String[] parts = argument.split(",", 4);
+        return new Place(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]), Path.of(parts[3]));
     }
 
     /** Names this place to another process. */
     public String argument() {
-        return number + "," + port + "," + clusterFolder;
+        return number + "," + size + "," + port + "," + clusterFolder;
     }
 
-    /** The three places of this cluster. */
+    /** The places of this cluster. */
     public List<Place> all() {
-        return Stream.of(1, 2, 3)
-                .map(other -> new Place(other, port, clusterFolder))
+        return IntStream.rangeClosed(1, size)
+                .mapToObj(other -> new Place(other, size, port, clusterFolder))
                 .toList();
     }
 
@@ -73,8 +74,13 @@ public record Place(int number, int port, Path clusterFolder) {
 
     /** The settings of a node of Balsa at this place. */
     public String hocon() {
-        return "raft { cluster-id = compare, node-id = " + id() + ", data-dir = "
-                + ConfigUtil.quoteString(folder().toString()) + ", "
+        return clientHocon() + "raft { node-id = " + id() + ", data-dir = "
+                + ConfigUtil.quoteString(folder().toString()) + " }\n";
+    }
+
+    /** The settings of an actor client of this cluster. */
+    public String clientHocon() {
+        return "raft { cluster-id = compare, "
                 + join(", ", peer -> "peers." + peer.id() + " = \"pekko://raft@" + peer.address() + "/user/raft\"")
                 + " }\n";
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,7 +27,7 @@ public final class Plan {
             names = "--systems",
             paramLabel = "NAME",
             split = ",",
-            description = "Only these beside balsa: floor, dongting, jgroups-raft, sofajraft, etcd, zookeeper.")
+            description = "Only these beside balsa: floor, dongting, jgroups-raft, sofajraft, etcd, zookeeper, jdbc.")
     private List<String> systems = List.of();
 
     @Option(
@@ -47,7 +48,18 @@ public final class Plan {
             description = "Load before the turns: half for watch, none for idle, 4 s for failover; default: 60.")
     private int warmup = 60;
 
+    @Option(
+            names = "--gigabytes",
+            paramLabel = "N",
+            description = "Makes persistence fill one node with so many events, and compare its restart with an empty"
+                    + " node's. Without it, persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL.")
+    private Optional<Integer> gigabytes = Optional.empty();
+
     public void check() {
+        if (gigabytes.isPresent() && (gigabytes.get() < 1 || !has(Suite.PERSISTENCE) || !variants.isEmpty())) {
+            throw new ParameterException(
+                    spec.commandLine(), "--gigabytes must be 1 or more, with the suite persistence and no --variant");
+        }
         if (turns < 1 || seconds < 1 || warmup < 1) {
             throw new ParameterException(spec.commandLine(), "--turns, --seconds and --warmup must be 1 or more");
         }
@@ -90,6 +102,10 @@ public final class Plan {
 
     private static Stream<String> systemsOf(List<Suite> suites) {
         return suites.stream().flatMap(suite -> suite.systems().stream()).distinct();
+    }
+
+    public Optional<Integer> gigabytes() {
+        return gigabytes;
     }
 
     public int turns() {

@@ -23,7 +23,7 @@ public record Subject(String name, String system, Path jdk, Path distribution, L
     }
 
     /** Each word of the changes is the folder of a JDK, that of a distribution, or an option of the JVM. */
-    static Subject variant(String name, String changes) {
+    public static Subject variant(String name, String changes) {
         List<String> words = new ArrayList<>(List.of(changes.split(" ", -1)));
         words.removeIf(String::isEmpty);
         Path jdk = takeFolder(words, "bin/java").orElse(OWN_JDK);
@@ -39,12 +39,16 @@ public record Subject(String name, String system, Path jdk, Path distribution, L
 
     /** Returns the command for a JVM of this system. All systems get the same heap and collector. */
     public ProcessBuilder java(Class<?> main, String... arguments) {
+        return java(classPath(), main.getName(), arguments);
+    }
+
+    public ProcessBuilder java(String classPath, String main, String... arguments) {
         List<String> command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
         command.addAll(List.of("-Xms512m", "-Xmx2g", "-XX:+UseG1GC", "-Djava.net.preferIPv4Stack=true"));
         command.addAll(List.of("-Duser.home=" + Child.FOLDER, "-Djava.io.tmpdir=" + Child.FOLDER));
         command.addAll(List.of("-Dcompare.folder=" + Child.FOLDER, "-Dcompare.distribution=" + distribution));
         command.addAll(options);
-        command.addAll(List.of("-cp", classPath(), main.getName()));
+        command.addAll(List.of("-cp", classPath, main));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
     }

@@ -12,7 +12,8 @@ public enum Suite {
     IDLE("etcd zookeeper"),
     WATCH("etcd zookeeper"),
     FAILOVER("etcd"),
-    START("");
+    START(""),
+    PERSISTENCE("jdbc");
 
     private final String others;
 

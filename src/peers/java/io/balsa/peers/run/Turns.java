@@ -45,9 +45,9 @@ public final class Turns {
     /** Lets the cluster before finish compiling or compacting, which would take time from this turn. */
     private static void awaitCalm() throws InterruptedException {
         for (int look = 0; look < MOST_LOOKS; look++) {
-            Duration before = processorTime(ProcessHandle.current().children());
+            Duration before = processorTime(ProcessHandle.current().descendants());
             Thread.sleep(LOOK.toMillis());
-            if (processorTime(ProcessHandle.current().children()).minus(before).compareTo(LOOK.dividedBy(2)) <= 0) {
+            if (processorTime(ProcessHandle.current().descendants()).minus(before).compareTo(LOOK.dividedBy(2)) <= 0) {
                 return;
             }
         }

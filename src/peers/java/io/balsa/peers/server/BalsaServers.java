@@ -11,14 +11,21 @@ import java.nio.file.Path;
 
 /** Nodes of {@code bin/node.sh}, and the client without Pekko. */
 final class BalsaServers extends HttpServers {
+    private final String settings;
+
     BalsaServers(Subject subject) {
-        super(subject);
+        this(subject, 3, "");
+    }
+
+    BalsaServers(Subject subject, int size, String settings) {
+        super(subject, size);
+        this.settings = settings;
     }
 
     @Override
     protected ProcessBuilder command(Place place) throws IOException {
         String http = "raft.http { host = \"" + place.host() + "\", port = " + place.clientPort() + " }\n";
-        Path conf = Files.writeString(place.clusterFolder().resolve(place.id() + ".conf"), place.hocon() + http);
+        Path conf = Files.writeString(place.clusterFolder().resolve(place.id() + ".conf"), place.hocon() + http + settings);
         return script("bin/node.sh", conf.toString());
     }
 

@@ -23,7 +23,7 @@ final class EtcdServers extends HttpServers {
     private final Vertx vertx = Vertx.vertx();
 
     EtcdServers(Subject subject) {
-        super(subject);
+        super(subject, 3);
     }
 
     @Override

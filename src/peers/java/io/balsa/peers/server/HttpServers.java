@@ -39,8 +39,8 @@ abstract class HttpServers extends Servers {
             end
             """;
 
-    HttpServers(Subject subject) {
-        super(subject);
+    HttpServers(Subject subject, int size) {
+        super(subject, size);
     }
 
     record Request(String method, String path, String body) {}

@@ -5,15 +5,15 @@ import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Plan;
 import io.balsa.peers.run.Subject;
 
-/** Three servers of a system, and the way to its client. */
+/** The servers of a system, and the way to its client. */
 abstract class Servers extends Nodes {
     /** The name of the lock and of the watched key. */
     static final String NAME = "compare";
 
     static final String VALUE = "x".repeat(Plan.SIZE);
 
-    Servers(Subject subject) {
-        super(subject);
+    Servers(Subject subject, int size) {
+        super(subject, size);
     }
 
     /** A client with a connection of its own. Its methods wait for their answers. */

@@ -24,7 +24,7 @@ final class ZooKeeperServers extends Servers {
     private static final String KEY = "/" + NAME;
 
     ZooKeeperServers(Subject subject) {
-        super(subject);
+        super(subject, 3);
     }
 
     @Override

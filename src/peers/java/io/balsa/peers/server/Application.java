@@ -1,0 +1,66 @@
+package io.balsa.peers.server;
+
+import io.balsa.peers.run.Child;
+import io.balsa.peers.run.Figures;
+import io.balsa.peers.run.Nodes;
+import io.balsa.peers.run.Place;
+import io.balsa.peers.run.Subject;
+import io.balsa.peers.run.Turns;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The process of {@code src/peers/application}, as a client of one cluster. */
+final class Application {
+    private static final String MAIN = "io.balsa.peers.application.ApplicationProcess";
+
+    private final Nodes servers;
+    private final Child process;
+
+    Application(Nodes servers) throws Exception {
+        Subject subject = servers.subject();
+        Place leader = servers.leader();
+        String settings =
+                servers instanceof PostgresServers ? "primary = \"" + leader.address() + "\"" : leader.clientHocon();
+        this.servers = servers;
+        this.process = new Child(
+                "the application on " + subject.name(),
+                subject.java(classPath(subject), MAIN, subject.system(), settings));
+    }
+
+    /** Leaves out the distribution's Pekko, because the application has another version. */
+    private static String classPath(Subject subject) throws IOException {
+        try (Stream<Path> jars = Files.list(subject.distribution().resolve("lib"))) {
+            return jars.filter(jar -> jar.getFileName().toString().matches("(?!pekko-).*\\.jar"))
+                    .map(jar -> jar + ":")
+                    .sorted()
+                    .collect(Collectors.joining("", "", System.getProperty("compare.application")));
+        }
+    }
+
+    /** Gives an order that lasts for a time. The CPU time is that of the servers and the application. */
+    Figures measure(String order, Duration time) throws IOException, InterruptedException {
+        Duration ofServers = servers.processorTime();
+        Duration own = processorTime();
+        String result = process.ask(order + " " + time.toMillis(), time);
+        ofServers = servers.processorTime().minus(ofServers);
+        double operations = Double.parseDouble(result.split(" ", 2)[0]);
+        return Figures.ofLoad(result, processorTime().minus(own).plus(ofServers))
+                .with("servers alone us", ofServers.toNanos() / 1e3 / operations);
+    }
+
+    void prepare(String order) throws IOException, InterruptedException {
+        process.ask(order, Duration.ZERO);
+    }
+
+    void close() throws InterruptedException {
+        process.kill();
+    }
+
+    private Duration processorTime() {
+        return Turns.processorTime(Stream.of(process.handle()));
+    }
+}
