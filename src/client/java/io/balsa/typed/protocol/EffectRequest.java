@@ -192,7 +192,8 @@ public sealed interface EffectRequest {
 
     /** Returns the request; empty when the bytes are none. Any client can choose them. */
     static Optional<EffectRequest> decode(byte[] request) {
-        if (!isIn(request) || request.length > Words.LONGEST) {
+        // A waiting query has the same beginning, and would cost an exception whenever its condition is evaluated.
+        if (!isIn(request) || request.length > Words.LONGEST || WaitingQuery.isIn(request)) {
             return Optional.empty();
         }
         try {
