@@ -11,6 +11,7 @@ import io.balsa.persistence.machine.HistoryRequests.ReadIds;
 import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
 import io.balsa.persistence.machine.HistoryRequests.Written;
+import io.balsa.persistence.machine.OffsetIndex.Member;
 import io.balsa.persistence.machine.Tables.Position;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
@@ -42,11 +43,8 @@ final class History {
     /** From a persistence id and a sequence number to the offset. */
     private final Table<Position, Long> byId;
 
-    /** From a tag and an offset to the slice. */
-    private final Table<Position, Integer> byTag;
-
-    /** From an entity type and an offset to the slice. */
-    private final Table<Position, Integer> byType;
+    private final OffsetIndex byTag;
+    private final OffsetIndex byType;
 
     /** From the offset of each entity's first entry to its persistence id. */
     private final Table<Long, String> ids;
@@ -68,8 +66,8 @@ final class History {
         heads = tables.declare(name + ".head", String.class, Head.class);
         counters = tables.declare(name + ".counter", String.class, Long.class);
         byId = tables.declare(name + ".id", Position.class, Long.class);
-        byTag = tables.declare(name + ".tag", Position.class, Integer.class);
-        byType = tables.declare(name + ".type", Position.class, Integer.class);
+        byTag = new OffsetIndex(name + ".tag", tables);
+        byType = new OffsetIndex(name + ".type", tables);
         ids = tables.declare(name + ".first", Long.class, String.class);
     }
 
@@ -114,9 +112,9 @@ final class History {
         for (Entry entry : added) {
             entries.put(store, ++offset, entry);
             byId.put(store, new Position(entry.persistenceId(), entry.sequenceNr()), offset);
-            byType.put(store, new Position(entry.entityType(), offset), entry.slice());
+            byType.add(store, entry.entityType(), offset, entry.slice());
             for (String tag : entry.tags()) {
-                byTag.put(store, new Position(tag, offset), entry.slice());
+                byTag.add(store, tag, offset, entry.slice());
             }
         }
         heads.put(store, last.persistenceId(), new Head(last.sequenceNr(), head.deleted()));
@@ -139,8 +137,8 @@ final class History {
         Entry entry = stored.entry();
         entries.delete(store, stored.offset());
         byId.delete(store, new Position(entry.persistenceId(), entry.sequenceNr()));
-        byType.delete(store, new Position(entry.entityType(), stored.offset()));
-        entry.tags().forEach(tag -> byTag.delete(store, new Position(tag, stored.offset())));
+        byType.remove(store, entry.entityType(), stored.offset());
+        entry.tags().forEach(tag -> byTag.remove(store, tag, stored.offset()));
     }
 
     Head head(StoreView view, String persistenceId) {
@@ -174,28 +172,31 @@ final class History {
     }
 
     private Stream<Candidate<Stored>> ofEntity(StoreView view, String persistenceId, long after, long through) {
-        return range(byId, view, persistenceId, after, through)
+        return byId.scan(view)
+                .above(new Position(persistenceId, after))
+                .through(new Position(persistenceId, through))
+                .rows()
                 .map(row -> candidate(view, row.key().number(), row.value()));
     }
 
     Entries read(StoreView view, ReadIndex read) {
         long newest = newest(view);
-        Function<Table.Row<Position, Integer>, Candidate<Stored>> inSlices =
-                row -> read.minSlice() <= row.value() && row.value() <= read.maxSlice()
-                        ? candidate(view, row.key().number(), row.key().number())
-                        : new Candidate<>(row.key().number(), Optional.empty(), 0);
+        Function<Member, Candidate<Stored>> inSlices =
+                row -> read.minSlice() <= row.slice() && row.slice() <= read.maxSlice()
+                        ? candidate(view, row.offset(), row.offset())
+                        : new Candidate<>(row.offset(), Optional.empty(), 0);
         Selection<Stored> page =
                 select(rowsOf(view, read).map(inSlices), Math.max(read.after(), Math.min(read.through(), newest)));
         return new Entries(page.items(), page.reached(), newest);
     }
 
-    /** Ignores the slices, so that it reads one row. The answer may then be an empty page that reaches further. */
+    /** Ignores the slices, so that it reads a row or two. The answer may then be an empty page that reaches further. */
     boolean hasNews(StoreView view, ReadIndex read) {
         return rowsOf(view, read).findFirst().isPresent();
     }
 
-    private Stream<Table.Row<Position, Integer>> rowsOf(StoreView view, ReadIndex read) {
-        return range(read.index() == Index.TAG ? byTag : byType, view, read.name(), read.after(), read.through());
+    private Stream<Member> rowsOf(StoreView view, ReadIndex read) {
+        return (read.index() == Index.TAG ? byTag : byType).between(view, read.name(), read.after(), read.through());
     }
 
     Ids read(StoreView view, ReadIds read) {
@@ -212,14 +213,6 @@ final class History {
 
     boolean hasNews(StoreView view, ReadIds read) {
         return ids.scan(view).above(read.after()).keys().findFirst().isPresent();
-    }
-
-    private static <V> Stream<Table.Row<Position, V>> range(
-            Table<Position, V> index, StoreView view, String name, long after, long through) {
-        return index.scan(view)
-                .above(new Position(name, after))
-                .through(new Position(name, through))
-                .rows();
     }
 
     private Candidate<Stored> candidate(StoreView view, long position, long offset) {
