@@ -80,7 +80,9 @@ public abstract class Nodes {
 
     /** The processor time of the servers and their running children so far. */
     public final Duration processorTime() {
-        return Turns.processorTime(running.values().stream().map(Child::handle).flatMap(server -> Stream.concat(Stream.of(server), server.children())));
+        return Turns.processorTime(running.values().stream()
+                .map(Child::handle)
+                .flatMap(server -> Stream.concat(Stream.of(server), server.children())));
     }
 
     /** Sends a signal to the servers, such as STOP or CONT. */

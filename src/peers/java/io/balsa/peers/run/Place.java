@@ -23,7 +23,8 @@ public record Place(int number, int size, int port, Path clusterFolder) {
     /** Reads an {@link #argument}. */
     public static Place parse(String argument) {
         String[] parts = argument.split(",", 4);
-        return new Place(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]), Path.of(parts[3]));
+        return new Place(
+                Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]), Path.of(parts[3]));
     }
 
     /** Names this place to another process. */

@@ -20,7 +20,12 @@ public final class Plan {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "SUITE", description = "Any of ${COMPLETION-CANDIDATES}; default: library.")
+    @Parameters(
+            paramLabel = "SUITE",
+            description = {
+                "Any of ${COMPLETION-CANDIDATES}; default: library.",
+                "persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL."
+            })
     private List<Suite> suites = List.of(Suite.LIBRARY);
 
     @Option(
@@ -51,8 +56,7 @@ public final class Plan {
     @Option(
             names = "--gigabytes",
             paramLabel = "N",
-            description = "Makes persistence fill one node with so many events, and compare its restart with an empty"
-                    + " node's. Without it, persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL.")
+            description = "Makes persistence fill one node instead, and compare its restart with an empty node's.")
     private Optional<Integer> gigabytes = Optional.empty();
 
     public void check() {

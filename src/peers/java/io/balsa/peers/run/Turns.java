@@ -47,7 +47,10 @@ public final class Turns {
         for (int look = 0; look < MOST_LOOKS; look++) {
             Duration before = processorTime(ProcessHandle.current().descendants());
             Thread.sleep(LOOK.toMillis());
-            if (processorTime(ProcessHandle.current().descendants()).minus(before).compareTo(LOOK.dividedBy(2)) <= 0) {
+            if (processorTime(ProcessHandle.current().descendants())
+                            .minus(before)
+                            .compareTo(LOOK.dividedBy(2))
+                    <= 0) {
                 return;
             }
         }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** The process of {@code src/peers/application}, as a client of one cluster. */
 final class Application {
     private static final String MAIN = "io.balsa.peers.application.ApplicationProcess";
+    private static final Duration LONGEST_PREPARATION = Duration.ofMinutes(10);
 
     private final Nodes servers;
     private final Child process;
@@ -53,7 +54,7 @@ final class Application {
     }
 
     void prepare(String order) throws IOException, InterruptedException {
-        process.ask(order, Duration.ZERO);
+        process.ask(order, LONGEST_PREPARATION);
     }
 
     void close() throws InterruptedException {

@@ -25,7 +25,8 @@ final class BalsaServers extends HttpServers {
     @Override
     protected ProcessBuilder command(Place place) throws IOException {
         String http = "raft.http { host = \"" + place.host() + "\", port = " + place.clientPort() + " }\n";
-        Path conf = Files.writeString(place.clusterFolder().resolve(place.id() + ".conf"), place.hocon() + http + settings);
+        Path conf =
+                Files.writeString(place.clusterFolder().resolve(place.id() + ".conf"), place.hocon() + http + settings);
         return script("bin/node.sh", conf.toString());
     }
 

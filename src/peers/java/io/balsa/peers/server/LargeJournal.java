@@ -64,7 +64,9 @@ public final class LargeJournal {
         return new Figures()
                 .with("s", (System.nanoTime() - began) / 1e9)
                 .with("processor s", node.processorTime().toMillis() / 1e3)
-                .with("resident MiB", number("ps -o rss= " + node.at(place).handle().pid()) / 1024)
+                .with(
+                        "resident MiB",
+                        number("ps -o rss= " + node.at(place).handle().pid()) / 1024)
                 .with("disk MiB", number("du -sm '" + place.folder() + "' 2>/dev/null | cut -f 1"));
     }
 
