@@ -1,5 +1,6 @@
 package io.balsa.show;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.kv.KvCommand;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +38,9 @@ record CommandText(String operation, String text, boolean binary, Supplier<byte[
 
     /** The name in a command that only keeps a session alive. */
     private static final String NO_MACHINE = "-";
+
+    /** A typed command begins with the name of its record. */
+    private static final Pattern RECORD_NAME = Pattern.compile("[A-Z]\\w* ");
 
     /** Words that are separated by spaces. */
     private static final class Words {
@@ -105,6 +111,17 @@ record CommandText(String operation, String text, boolean binary, Supplier<byte[
         exact.writeBytes((machine + " ").getBytes(UTF_8));
         exact.writeBytes(content);
         return new Words().add(machine).add(content).of(null, exact::toByteArray);
+    }
+
+    /** Describes a typed command without its fields; empty for other commands. */
+    static Optional<String> nameAndSize(byte[] command) {
+        boolean named = MachineAddress.isIn(command);
+        byte[] content = named ? MachineAddress.content(command) : command;
+        String machine = named ? MachineAddress.name(command) + " " : "";
+        Matcher name = RECORD_NAME.matcher(new String(content, ISO_8859_1));
+        return name.lookingAt()
+                ? Optional.of(machine + name.group() + "(" + content.length + " bytes)")
+                : Optional.empty();
     }
 
     /** Returns the words with quotes, if {@link #text} does not show where they end or what they are. */

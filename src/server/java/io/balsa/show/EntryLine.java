@@ -104,8 +104,15 @@ public record EntryLine(
 
     /** Adds this entry to a table with the columns of a {@link LogListing}. */
     void addTo(TextTable table, Answer.Format format) {
-        Object shown = format == Answer.Format.TEXT ? exact() : command;
+        Object shown = format == Answer.Format.TEXT ? exact() : forPeople();
         table.row(entry.index(), entry.term(), kind, committed ? "yes" : "no", shown);
+    }
+
+    /** Returns the content for a table, where base64 would hide the name of a typed command. */
+    private String forPeople() {
+        return binary && operation == null && entry.payload() instanceof Payload.Command own
+                ? CommandText.nameAndSize(own.command()).orElse(command)
+                : command;
     }
 
     /** Returns the content for scripts, which loses no byte and no end of a word. */
@@ -126,7 +133,7 @@ public record EntryLine(
                 () -> command.isEmpty()
                         ? TextTable.exactLine(entry.index(), entry.term(), kind)
                         : TextTable.exactLine(entry.index(), entry.term(), kind, exact()),
-                () -> TextTable.visibleLine(entry.index(), entry.term(), kind, command)
+                () -> TextTable.visibleLine(entry.index(), entry.term(), kind, forPeople())
                         .stripTrailing());
     }
 
@@ -149,7 +156,7 @@ public record EntryLine(
     }
 
     private String dumpedRow() {
-        String cells = TextTable.visibleLine(entry.index(), entry.term(), entry.time(), kind, command);
+        String cells = TextTable.visibleLine(entry.index(), entry.term(), entry.time(), kind, forPeople());
         return String.format(Locale.ROOT, DUMP_ROW, (Object[]) cells.split("\t", -1))
                 .stripTrailing();
     }

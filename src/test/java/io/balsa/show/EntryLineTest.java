@@ -163,6 +163,17 @@ final class EntryLineTest {
                 .contains("\"command\":\"/w==\",\"encoding\":\"base64\"");
     }
 
+    @Test
+    void aTableShowsATypedCommandInABinaryCodecByItsNameAndSize() {
+        byte[] command = MachineAddress.put("journal", new byte[] {'A', 'd', 'd', ' ', 1, -1});
+        EntryLine line = EntryLine.of(entry(new Payload.Command(0, 0, 0, command)), true);
+
+        assertThat(new LogListing(Answer.Format.TABLE).part(List.of(line)))
+                .asString(StandardCharsets.UTF_8)
+                .endsWith("journal Add (6 bytes)\n");
+        assertThat(line.fields()).containsEntry("command", "journal QWRkIAH/");
+    }
+
     /** Escaping allocates several objects for each byte that is not UTF-8; base64 needs a few copies of the value. */
     @Test
     void escapesNoValueForHttp() {
