@@ -28,10 +28,10 @@ mkdir -p $work
 
 # Each module with promised classes writes the list of its libraries into its own folder.
 # shellcheck disable=SC2016
-src/build/maven.sh "$@" -Dmaven.test.skip -pl src/pekko,src/spring,src/testkit -am compile dependency:build-classpath \
+src/build/maven.sh "$@" -Dmaven.test.skip -pl src/pekko,src/persistence,src/spring,src/testkit -am compile dependency:build-classpath \
     '-Dmdep.outputFile=${project.build.directory}/libraries' || fail "the build has failed" "run it by itself: mvn compile"
 classes=
-for module in core pekko spring testkit; do
+for module in core pekko persistence spring testkit; do
     classes=$classes${classes:+:}target/$module/classes:$(cat target/$module/libraries)
 done
 

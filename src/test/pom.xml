@@ -93,7 +93,7 @@
       <artifactId>balsa-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These two only so that their jars are built first. -->
+    <!-- These two only so that their jars are built first, with those that they depend on. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-client</artifactId>
@@ -109,7 +109,7 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>balsa-pekko_3</artifactId>
+      <artifactId>balsa-persistence_3</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -106,8 +106,8 @@ run_client() {
 
 # run_projects TOOL: runs the projects that both Maven and Gradle build. The clients use the running node.
 run_projects() {
-    [ "$(cd "$work/$1" && echo */target/dependency/rocksdbjni-* | sed 's|/[^ ]*||g')" = rocksdb ] ||
-        fail "another project than rocksdb has rocksdbjni"
+    [ "$(cd "$work/$1" && echo */target/dependency/rocksdbjni-* | sed 's|/[^ ]*||g; s| scala3-persistence||')" = "persistence rocksdb" ] ||
+        fail "other projects than persistence and rocksdb have rocksdbjni"
     [ "$(jars "$1/core" | wc -l)" -eq 26 ] || fail "the core has not 26 jars"
     ! jars "$1/spring-client" | grep -E 'balsa-core|pekko|scala' || fail "the Spring client has Pekko"
 
@@ -117,6 +117,7 @@ run_projects() {
     run "$1/core" 'visit 1' "$config" Main
     run "$1/kotlin" 'paid true, ann has 599, visit 1' "$config" MainKt
     run "$1/pekko" 'visit 1' "$config" Main
+    run "$1/persistence" 'visit 1' -Draft.client.timeout=1m Main
     run "$1/rocksdb" 'visit 1' "$config" Main
     run "$1/server" 'visit 1' "$config" -Draft.http.embedded=on -Draft.http.port="$(free_port)" Main
     run "$1/testkit" 'visit 1' Main

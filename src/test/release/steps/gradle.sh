@@ -7,7 +7,7 @@ step_gradle() {
     find_gradle
     unpack "$work/unpacked"
     start_node "$distribution"
-    for name in client core kotlin pekko rocksdb server spring testkit; do
+    for name in client core kotlin pekko persistence rocksdb server spring testkit; do
         sources "gradle/$name" "$name"
     done
     sources gradle/spring-client spring
@@ -15,7 +15,7 @@ step_gradle() {
     # A home of its own, so that Gradle has no Balsa of an earlier build.
     gradle -q --no-daemon --gradle-user-home "$work/gradle-home" -p "$work/gradle" -PbalsaVersion="$version" \
         -PbalsaRepository="$work/repository" -PkotlinVersion="$kotlin" -PbootVersion="$(property spring-boot-4.version)" \
-        collect
+        -PpersistenceVersion="$(property pekko-persistence.version)" collect
     run_projects gradle
 }
 

@@ -7,7 +7,8 @@ step_maven() {
     write_maven_projects
     mvn -B -q -f "$work/maven/pom.xml" compile dependency:copy-dependencies
     run_projects maven
-    run_scala
+    run_scala scala3 'ann has the lease: true' -Dconfig.file="$here/node.conf" shop
+    run_scala scala3-persistence 'visit 1 by ann' -Draft.client.timeout=1m visits
 }
 
 # pom PROJECT XML: writes the POM of a project.
@@ -46,6 +47,8 @@ write_maven_projects() {
     for name in client core pekko rocksdb testkit; do
         maven_project "$name" "$name" "$(dependency io.balsa "balsa-$name")"
     done
+    maven_project persistence persistence "$(dependency io.balsa balsa-persistence
+        dependency org.apache.pekko pekko-persistence-typed_2.13 "<version>$(property pekko-persistence.version)</version>")"
     maven_project server server "$(dependency io.balsa balsa)"
 
     local boot="<parent><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId>
@@ -62,16 +65,18 @@ write_maven_projects() {
         </plugin></plugins></build>"
 
     maven_project scala3 scala3 "$(dependency io.balsa balsa-pekko_3)"
+    maven_project scala3-persistence scala3-persistence "$(dependency io.balsa balsa-persistence_3)"
     mkdir "$work/maven/scalac"
     cp "$here/../pekko-versions/scala3.xml" "$work/maven/scalac/pom.xml"
     pom maven "<packaging>pom</packaging><modules>$modules<module>scalac</module></modules>"
 }
 
+# run_scala PROJECT EXPECTED WORD...: compiles a project with Scala 3, and runs it.
 run_scala() {
-    local target=$work/maven/scala3/target
-    ! jars maven/scala3 | grep -F _2.13 || fail "the project for Scala 3 has jars for Scala 2"
+    local project=maven/$1 target=$work/maven/$1/target
+    ! jars "$project" | grep -F _2.13 || fail "$project has jars for Scala 2"
     mkdir -p "$target/classes"
     java -XX:TieredStopAtLevel=1 -cp "$work/maven/scalac/target/dependency/*" dotty.tools.dotc.Main \
-        -classpath "$(printf '%s:' "$target"/dependency/*)" -d "$target/classes" "$here/scala3/Shop.scala"
-    run maven/scala3 'ann has the lease: true' -Dconfig.file="$here/node.conf" shop
+        -classpath "$(printf '%s:' "$target"/dependency/*)" -d "$target/classes" "$here/$1"/*.scala
+    run "$project" "${@:2}"
 }

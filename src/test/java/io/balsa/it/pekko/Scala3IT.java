@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An application in Scala 3, with the libraries that the POM of {@code balsa-pekko_3} gives it. Skipped until {@code
- * src/test/pekko-versions/fetch.sh} has run; with {@code -Dbalsa.pekko-versions=required} it fails instead.
+ * Applications in Scala 3, with the libraries that the POM of {@code balsa-pekko_3} or {@code balsa-persistence_3} gives
+ * them. Skipped until {@code src/test/pekko-versions/fetch.sh} has run; with {@code -Dbalsa.pekko-versions=required} it
+ * fails instead.
  */
 @Tag("platform")
 final class Scala3IT {
@@ -36,28 +37,36 @@ final class Scala3IT {
     @TempDir
     private Path folder;
 
-    private String libraries;
-
     @BeforeEach
-    void findTheLibraries() throws IOException {
+    void findTheLibraries() {
         if (!System.getProperty("balsa.pekko-versions", "").equals("required")) {
             assumeThat(COMPILER).isDirectory();
             assumeThat(MODULE.resolve("classpath")).exists();
         }
-        libraries = MODULE.resolve("classes") + File.pathSeparator + Files.readString(MODULE.resolve("classpath"));
+    }
+
+    private static String librariesOf(Path module) throws IOException {
+        String libraries =
+                module.resolve("classes") + File.pathSeparator + Files.readString(module.resolve("classpath"));
         assertThat(libraries).contains("pekko-remote_3").doesNotContain("_2.13");
+        return libraries;
+    }
+
+    /** Returns the class path of the compiled program. */
+    private String compile(String program, Path module) throws Exception {
+        String libraries = librariesOf(module);
+        String out = folder.toString();
+        String source = PROGRAMS.resolve(program).toString();
+        Shell.Result compiled =
+                java(COMPILER + "/*", "dotty.tools.dotc.Main", "-classpath", libraries, "-d", out, source);
+        assertThat(compiled.code()).as(compiled.err()).isZero();
+        return out + File.pathSeparator + libraries;
     }
 
     @Test
     void aProgramUsesTheExtensionALockAndTheLease() throws Exception {
-        String out = folder.toString();
-        String source = PROGRAMS.resolve("scala3/Shop.scala").toString();
-        Shell.Result compiled =
-                java(COMPILER + "/*", "dotty.tools.dotc.Main", "-classpath", libraries, "-d", out, source);
-        assertThat(compiled.code()).as(compiled.err()).isZero();
-
         Shell.Result ran = java(
-                out + File.pathSeparator + libraries,
+                compile("scala3/Shop.scala", MODULE),
                 "-Dconfig.file=" + PROGRAMS.resolve("node.conf"),
                 "-Dport=" + Ports.free(),
                 "-Draft.data-dir=" + folder.resolve("data"),
@@ -69,13 +78,24 @@ final class Scala3IT {
         assertThat(ran.code()).as(ran.err()).isZero();
     }
 
+    @Test
+    void aProgramPersistsAnEventAndQueriesIt() throws Exception {
+        Shell.Result ran = java(
+                compile("scala3-persistence/Visits.scala", MODULE.resolveSibling("persistence_3")),
+                "-Draft.data-dir=" + folder.resolve("data"),
+                "visits");
+
+        assertThat(ran.text()).as(ran.err()).contains("visit 1 by ann");
+        assertThat(ran.code()).as(ran.err()).isZero();
+    }
+
     /** The core and the test kit are compiled with Pekko for Scala 2.13, and a program runs only a part of them. */
     @Test
     void theCoreAndTheTestKitLink() throws IOException {
         Path testKit = Path.of("target/testkit/classes");
         JavaClasses balsa = new ClassFileImporter().importPaths(Path.of("target/core/classes"), testKit);
         List<URL> urls = new ArrayList<>(List.of(testKit.toUri().toURL()));
-        for (String library : libraries.split(File.pathSeparator, -1)) {
+        for (String library : librariesOf(MODULE).split(File.pathSeparator, -1)) {
             urls.add(Path.of(library).toUri().toURL());
         }
 
