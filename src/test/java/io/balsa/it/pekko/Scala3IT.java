@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Applications in Scala 3, with the libraries that the POM of {@code balsa-pekko_3} or {@code balsa-persistence_3} gives
- * them. Skipped until {@code src/test/pekko-versions/fetch.sh} has run; with {@code -Dbalsa.pekko-versions=required} it
- * fails instead.
+ * Applications in Scala 3, with the libraries that the POM of {@code balsa-pekko_3} or {@code balsa-persistence_3}
+ * gives them. Skipped until {@code src/test/pekko-versions/fetch.sh} has run; with {@code
+ * -Dbalsa.pekko-versions=required} it fails instead.
  */
 @Tag("platform")
 final class Scala3IT {

@@ -29,7 +29,8 @@ import org.h2.jdbcx.JdbcConnectionPool;
 /** A projection that copies the events of all accounts to H2. No column is unique, so a repeated event shows. */
 final class AccountView implements AutoCloseable {
     static final String SETTINGS = """
-            pekko.projection.jdbc { dialect = h2-dialect, blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 4 }
+            pekko.projection.jdbc.dialect = h2-dialect
+            pekko.projection.jdbc.blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 4
             pekko.cluster.sharded-daemon-process.keep-alive-interval = 1 s
             """;
 

@@ -95,7 +95,8 @@ final class JournalOperationsIT {
         assertThat(JSON.readTree(listed.text()))
                 .as(listed.err())
                 .isEqualTo(JSON.readTree("""
-                        {"ids": [{"id": "account|ann", "highest": 7}, {"id": "account|bob", "highest": 1}], "more": false}
+                        {"ids": [{"id": "account|ann", "highest": 7}, {"id": "account|bob", "highest": 1}],
+                         "more": false}
                         """))
                 .isEqualTo(query("ListIds", "{}"));
         JsonNode events = query("ShowEvents", "{\"id\": \"account|ann\", \"after\": 5}");

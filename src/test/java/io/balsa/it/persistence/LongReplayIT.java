@@ -36,10 +36,15 @@ final class LongReplayIT {
     private static final int PARTS = 500;
     private static final int SNAPSHOTS = 6;
     private static final Snapshots LARGE = new Snapshots(1, 20_000_000);
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private static final String SETTINGS = Account.SETTINGS
-            + "raft.lease { heartbeat-interval = 250 ms, heartbeat-timeout = " + TIMEOUT.toSeconds() + " s }\n";
+    /** Five times the timeout of the lease. */
+    private static final Duration SHORTEST_RUN = Duration.ofSeconds(10);
+
+    /** Only the lease has a short limit: the replays may be as slow as the host is. */
+    private static final String SETTINGS = Account.SETTINGS + """
+            raft.client.timeout = 60 s
+            raft.lease { heartbeat-interval = 250 ms, heartbeat-timeout = 2 s }
+            """;
 
     @TempDir
     private Path folder;
@@ -74,7 +79,7 @@ final class LongReplayIT {
 
         long begin = System.nanoTime();
         int rounds = 0;
-        while (System.nanoTime() - begin < TIMEOUT.multipliedBy(5).toNanos()) {
+        while (System.nanoTime() - begin < SHORTEST_RUN.toNanos()) {
             assertThat(recoverAll(application)).isEqualTo(written);
             rounds++;
         }

@@ -11,6 +11,7 @@ import io.balsa.pekko.Balsa;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -26,9 +27,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three applications with a node each run 1,000 sharded entities and a projection. Under load, the leader is killed, some
- * entities get a second writer, and all are killed. The database of the projection is in the JVM of the test, as is a
- * client that keeps reading the journal. A failed run leaves its folder, with the output of each process.
+ * Three applications with a node each run 1,000 sharded entities and a projection. Under load, the leader is killed,
+ * some entities get a second writer, and all are killed. The database of the projection is in the JVM of the test, as
+ * is a client that keeps reading the journal. A failed run leaves its folder, with the output of each process.
  *
  * <p>In CI, {@code JournalOperationsIT} kills a node under an entity and a live query.
  */
@@ -129,9 +130,9 @@ final class ShardedEntitiesIT {
 
     /** Each makes its sharded entity stale with one write, and writes again when that entity has overtaken it. */
     private void writeAsSecondWriters() throws Exception {
-        List<LocalAccount> writers = new ArrayList<>();
-        for (int account = 0; account < SECOND_WRITERS; account++) {
-            writers.add(new LocalAccount(client, Integer.toString(account), Account.Snapshots.NONE));
+        Map<Integer, LocalAccount> writers = new HashMap<>();
+        for (int account = 0; account < Bank.ACCOUNTS; account += Bank.ACCOUNTS / SECOND_WRITERS) {
+            writers.put(account, new LocalAccount(client, Integer.toString(account), Account.Snapshots.NONE));
             writeAsSecond(writers.get(account), account, "second/" + account);
         }
         Map<Integer, Long> own = acksOfSecondWriter.stream().collect(toMap(Ack::account, Ack::sequenceNr));
