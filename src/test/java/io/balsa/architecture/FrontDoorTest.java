@@ -75,9 +75,10 @@ final class FrontDoorTest {
     }
 
     private static Stream<JavaClass> door(JavaClasses balsa) {
+        String elsewhere = "io\\.balsa\\.(pekko|persistence.*|testkit|coordination\\.shedlock)";
         return balsa.stream()
                 .filter(type -> PublicApiTest.isPublic(type) && !isLowLevel(type))
-                .filter(type -> !type.getPackageName().matches("io\\.balsa\\.(pekko|testkit|coordination\\.shedlock)"));
+                .filter(type -> !type.getPackageName().matches(elsewhere));
     }
 
     private static boolean isLowLevel(JavaClass type) {

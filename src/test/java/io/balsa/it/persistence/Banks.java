@@ -21,8 +21,6 @@ final class Banks implements AutoCloseable {
     /** The leases of pekko.md, with shorter times. */
     private static final String SETTINGS = """
             pekko.actor.provider = cluster
-            # How long a thread waits while another starts the extension, and so the node.
-            pekko.actor.creation-timeout = 2 m
             pekko.cluster {
               singleton.use-lease = "raft.lease"
               sharding.use-lease = "raft.lease"
