@@ -33,6 +33,9 @@ final class TakenBookmarks {
     /** Until this is known, the program may store bare positions. */
     private boolean storesBookmarks;
 
+    /** Serializing an event takes its position, so the program may take its bookmarks from copies. */
+    private boolean mayCopyEvents;
+
     private Habit habit = Habit.UNKNOWN;
     private Bookmarks newest = NOTHING;
     private boolean isFetching;
@@ -62,14 +65,19 @@ final class TakenBookmarks {
         isFetching = false;
         if (newest.equals(NOTHING)) {
             storesBookmarks |= stored.all().stream().anyMatch(Bookmark::hasSource);
-        } else if (habit == Habit.UNKNOWN && !stored.areBehind(newest) && !newest.areBehind(stored)) {
+        } else if (habit == Habit.UNKNOWN && isAllHandledAndStored(stored)) {
             habit = Habit.WHEN_FETCHED;
         }
     }
 
+    /** If this instance has not handled its newest event, another instance has stored that bookmark. */
+    private boolean isAllHandledAndStored(Bookmarks stored) {
+        return !handled.areBehind(newest) && !stored.areBehind(newest) && !newest.areBehind(stored);
+    }
+
     /** Returns whether only a fetch can show when the program takes its bookmarks, and none was made for that yet. */
     synchronized boolean isHabitInDoubt() {
-        return habit == Habit.UNKNOWN && !storesBookmarks && !wasAsked && !newest.equals(NOTHING);
+        return habit == Habit.UNKNOWN && (!storesBookmarks || mayCopyEvents) && !wasAsked && !newest.equals(NOTHING);
     }
 
     /** Returns true at most once: the reader is idle, and should now subscribe again to settle that doubt. */
@@ -94,6 +102,7 @@ final class TakenBookmarks {
      */
     synchronized boolean onTaken(Bookmarks taken, boolean isPosition) {
         if (isPosition && storesBookmarks) {
+            mayCopyEvents = true;
             return false;
         }
         if (!isFetching) {

@@ -75,6 +75,34 @@ final class TakenBookmarksTest {
     }
 
     @Test
+    void aBookmarkThatAnotherInstanceHasStoredAfterAFailureConfirmsNoLaterEvent() {
+        taken.onFetched(at("0"));
+        taken.onHandedOut(at("1@242674583658282"));
+        taken.clear();
+
+        taken.onFetching();
+        taken.onFetched(at("1@242674583658282"));
+        taken.onHandedOut(at("2@242674583658282"));
+
+        assertThat(taken.onHandled(at("2@242674583658282"))).isFalse();
+    }
+
+    /** Serializing an event takes its position, and the receiver takes the bookmark of a copy. */
+    @Test
+    void aProgramThatSendsItsEventsElsewhereHasThemConfirmedAfterARestartToo() {
+        taken.onFetched(at("1@242674583658282"));
+        taken.onHandedOut(at("2@242674583658282"));
+        taken.onTaken(at("2@242674583658282"), true);
+        taken.onHandled(at("2@242674583658282"));
+
+        assertThat(taken.onIdle()).isTrue();
+        taken.onFetching();
+        taken.onFetched(at("2@242674583658282"));
+
+        assertThat(taken.onHandled(at("2@242674583658282"))).isTrue();
+    }
+
+    @Test
     void tooManyEventsInARowAreConfirmedWithOneWarning() {
         int most = TakenBookmarks.MOST_HELD;
 
