@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * An event that a handler has emitted, as a reader gets it.
@@ -38,13 +39,27 @@ public record Event<E>(
         int shard,
         Bookmarks before,
         @JsonIgnore Observer observer) {
-    /** Learns that the program has taken the bookmark or the position of an event. */
+    /** Learns that the program has taken the bookmark or the position of an event. A serialized copy does nothing. */
     @InternalApi
-    public interface Observer {
-        void onTaken(Event<?> event, boolean isPosition);
+    public static final class Observer {
+        private final transient BiConsumer<Event<?>, Boolean> action;
+
+        private Observer() {
+            this(null);
+        }
+
+        private Observer(BiConsumer<Event<?>, Boolean> action) {
+            this.action = action;
+        }
+
+        private void onTaken(Event<?> event, boolean isPosition) {
+            if (action != null) {
+                action.accept(event, isPosition);
+            }
+        }
     }
 
-    private static final Observer NONE = (event, isPosition) -> {};
+    private static final Observer NONE = new Observer();
 
     @InternalApi
     public Event {
@@ -100,8 +115,10 @@ public record Event<E>(
         return position;
     }
 
+    /** @param onTaken gets the event, and whether only its position was taken */
     @InternalApi
-    public Event<E> observedBy(Observer other) {
+    public Event<E> observedBy(BiConsumer<Event<?>, Boolean> onTaken) {
+        Observer other = new Observer(onTaken);
         return new Event<>(position, index, time, version, value, dateMillis, source, shard, before, other);
     }
 

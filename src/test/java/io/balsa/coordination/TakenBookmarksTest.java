@@ -2,7 +2,12 @@ package io.balsa.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.balsa.typed.Event;
 import io.balsa.typed.protocol.Bookmarks;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -124,6 +129,21 @@ final class TakenBookmarksTest {
 
         assertThat(text + event).doesNotContain("observer");
         assertThat(json.readValue(text, Event.class).bookmark()).isEqualTo("1");
+    }
+
+    /** Gson and Kryo ignore Jackson's annotations, and copy each field that is not transient. */
+    @Test
+    void aSerializerThatIgnoresAnnotationsCopiesAnEventWithoutItsReader() throws Exception {
+        Event<String> event = new Event<>(1, 2, 3, 4, "a").observedBy((same, isPosition) -> {});
+        ObjectMapper json = JsonMapper.builder()
+                .disable(MapperFeature.USE_ANNOTATIONS)
+                .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+                .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+                .build();
+
+        Event<?> copy = json.readValue(json.writeValueAsString(event), Event.class);
+
+        assertThat(copy.bookmark()).isEqualTo("1");
     }
 
     private static Bookmarks at(String text) {
