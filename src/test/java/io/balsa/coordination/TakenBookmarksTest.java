@@ -2,7 +2,12 @@ package io.balsa.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.balsa.typed.Event;
 import io.balsa.typed.protocol.Bookmarks;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,6 +80,34 @@ final class TakenBookmarksTest {
     }
 
     @Test
+    void aBookmarkThatAnotherInstanceHasStoredAfterAFailureConfirmsNoLaterEvent() {
+        taken.onFetched(at("0"));
+        taken.onHandedOut(at("1@242674583658282"));
+        taken.clear();
+
+        taken.onFetching();
+        taken.onFetched(at("1@242674583658282"));
+        taken.onHandedOut(at("2@242674583658282"));
+
+        assertThat(taken.onHandled(at("2@242674583658282"))).isFalse();
+    }
+
+    /** Serializing an event takes its position, and the receiver takes the bookmark of a copy. */
+    @Test
+    void aProgramThatSendsItsEventsElsewhereHasThemConfirmedAfterARestartToo() {
+        taken.onFetched(at("1@242674583658282"));
+        taken.onHandedOut(at("2@242674583658282"));
+        taken.onTaken(at("2@242674583658282"), true);
+        taken.onHandled(at("2@242674583658282"));
+
+        assertThat(taken.onIdle()).isTrue();
+        taken.onFetching();
+        taken.onFetched(at("2@242674583658282"));
+
+        assertThat(taken.onHandled(at("2@242674583658282"))).isTrue();
+    }
+
+    @Test
     void tooManyEventsInARowAreConfirmedWithOneWarning() {
         int most = TakenBookmarks.MOST_HELD;
 
@@ -96,6 +129,21 @@ final class TakenBookmarksTest {
 
         assertThat(text + event).doesNotContain("observer");
         assertThat(json.readValue(text, Event.class).bookmark()).isEqualTo("1");
+    }
+
+    /** Gson and Kryo ignore Jackson's annotations, and copy each field that is not transient. */
+    @Test
+    void aSerializerThatIgnoresAnnotationsCopiesAnEventWithoutItsReader() throws Exception {
+        Event<String> event = new Event<>(1, 2, 3, 4, "a").observedBy((same, isPosition) -> {});
+        ObjectMapper json = JsonMapper.builder()
+                .disable(MapperFeature.USE_ANNOTATIONS)
+                .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+                .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+                .build();
+
+        Event<?> copy = json.readValue(json.writeValueAsString(event), Event.class);
+
+        assertThat(copy.bookmark()).isEqualTo("1");
     }
 
     private static Bookmarks at(String text) {
