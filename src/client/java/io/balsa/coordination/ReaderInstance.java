@@ -108,7 +108,7 @@ public final class ReaderInstance<E> {
         this.connection = client.connection();
         this.client = client;
         this.name = name;
-        this.subscriptions = client.subscriptions(name, type);
+        this.subscriptions = client.subscriptions(name, type, this::onRead);
         this.description = "the reader \"" + name + "\""
                 + client.set()
                         .or(connection.runtime()::shard)
@@ -322,9 +322,15 @@ public final class ReaderInstance<E> {
         }
     }
 
+    private void onRead(int bytes, boolean isWanted) {
+        if (taken.onRead(bytes, isWanted) && !left.isDone()) {
+            sendConfirmation(taken.confirmable());
+        }
+    }
+
     private void warnOfNoBookmark() {
         failures.warn(
-                "has handled " + TakenBookmarks.MOST_HELD + " events without taking a bookmark",
+                "has read " + TakenBookmarks.MOST_HELD + " events, or 16 MB, without taking a bookmark",
                 "they are no longer kept, so it cannot restart before it has stored a later one. Let it ask only for"
                         + " the kinds of events that have results");
     }

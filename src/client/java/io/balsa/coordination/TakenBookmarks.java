@@ -19,6 +19,9 @@ final class TakenBookmarks {
     /** With more events in a row, all count as taken, so that a program without results does not fill the quota. */
     static final int MOST_HELD = 50_000;
 
+    /** An event counts once more for each such number of bytes, which limits the held events to about 16 MB. */
+    private static final int BYTES_PER_COUNT = 320;
+
     private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
 
     private final Runnable onTooMany;
@@ -29,6 +32,11 @@ final class TakenBookmarks {
     private Bookmarks handled = NOTHING;
     private Bookmarks confirmable = NOTHING;
     private int held;
+
+    /** The events of the wanted kinds so far. A handled event counts with their mean size. */
+    private long wantedEvents;
+
+    private long wantedBytes;
 
     /** Until this is known, the program may store bare positions. */
     private boolean storesBookmarks;
@@ -119,16 +127,28 @@ final class TakenBookmarks {
         if (habit == Habit.WHEN_FETCHED) {
             ahead.add(upTo);
         }
-        if (advance()) {
-            return true;
-        } else if (held < MOST_HELD) {
-            held++;
-            return false;
-        } else if (held == MOST_HELD) {
-            held++;
+        return advance() || exceeds(wantedBytes / Math.max(1, wantedEvents));
+    }
+
+    /** Returns whether more events may be confirmed now. Those of other kinds are kept behind an event that is held. */
+    synchronized boolean onRead(int bytes, boolean isWanted) {
+        if (isWanted) {
+            wantedEvents++;
+            wantedBytes += bytes;
+        }
+        return !isWanted && holdsEvents() && exceeds(bytes);
+    }
+
+    /** Counts one more held event. Beyond the limit, it makes all handled events confirmable, and returns true. */
+    private boolean exceeds(long bytes) {
+        if (held <= MOST_HELD) {
+            held += 1 + (int) (bytes / BYTES_PER_COUNT);
+            if (held <= MOST_HELD) {
+                return false;
+            }
             onTooMany.run();
         }
-        confirmable = upTo;
+        confirmable = handled;
         return true;
     }
 

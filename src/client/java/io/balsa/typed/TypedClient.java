@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -42,6 +43,8 @@ import java.util.stream.IntStream;
  * encoded, or would reach its handler as a different value.
  */
 public final class TypedClient {
+    private static final BiConsumer<Integer, Boolean> UNCOUNTED = (bytes, isWanted) -> {};
+
     private final BalsaClient client;
     private final Optional<String> set;
     private final Deferred<PerShard<Group>> groups;
@@ -247,7 +250,7 @@ public final class TypedClient {
      * @throws IllegalArgumentException when the name or the type is invalid
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type) {
-        return subscriptions(reader, type).apply(Bookmarks.CONFIRMED);
+        return subscriptions(reader, type, UNCOUNTED).apply(Bookmarks.CONFIRMED);
     }
 
     /**
@@ -261,7 +264,7 @@ public final class TypedClient {
         if (after < 0) {
             throw new IllegalArgumentException("no event has the position " + after + ": give 0 before the first");
         }
-        return subscriptions(reader, type).apply(Bookmarks.of(new Bookmark(after, Bookmark.NO_SOURCE)));
+        return subscriptions(reader, type, UNCOUNTED).apply(Bookmarks.of(new Bookmark(after, Bookmark.NO_SOURCE)));
     }
 
     /**
@@ -272,17 +275,20 @@ public final class TypedClient {
      * @throws IllegalArgumentException when it is not a valid bookmark
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type, String bookmark) {
-        return subscriptions(reader, type).apply(Bookmarks.parse(bookmark));
+        return subscriptions(reader, type, UNCOUNTED).apply(Bookmarks.parse(bookmark));
     }
 
     /**
      * Checks the name and the type, and returns what subscribes after a bookmark. Once a group has known the reader, a
      * later subscription does not add it again, which could skip events.
+     *
+     * @param onRead gets the size of each event in bytes, and whether it is of the type
      */
     @InternalApi
-    public <E> Function<Bookmarks, EventSubscription<E>> subscriptions(String reader, Class<E> type) {
+    public <E> Function<Bookmarks, EventSubscription<E>> subscriptions(
+            String reader, Class<E> type, BiConsumer<Integer, Boolean> onRead) {
         String name = new EffectRequest.RemoveReader(reader).reader();
-        WantedEvents<E> wanted = new WantedEvents<>(type, codecs);
+        WantedEvents<E> wanted = new WantedEvents<>(type, codecs, onRead);
         Set<Group> known = ConcurrentHashMap.newKeySet();
         return after -> {
             boolean hasBookmark = !after.equals(Bookmarks.CONFIRMED);

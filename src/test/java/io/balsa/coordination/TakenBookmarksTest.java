@@ -121,6 +121,15 @@ final class TakenBookmarksTest {
     }
 
     @Test
+    void largeEventsReachTheLimitSooner() {
+        taken.onRead(1_000_000, true);
+
+        assertThat(IntStream.rangeClosed(1, 17).filter(position -> taken.onHandled(at("" + position))))
+                .containsExactly(16, 17);
+        assertThat(warnings).hasValue(1);
+    }
+
+    @Test
     void theObserverOfAnEventIsNeitherPrintedNorSerialized() throws Exception {
         Event<String> event = new Event<>(1, 2, 3, 4, "a").observedBy((same, isPosition) -> {});
         ObjectMapper json = new ObjectMapper();

@@ -111,6 +111,24 @@ final class SelectiveReaderIT {
     }
 
     @Test
+    void otherKindsDoNotPileUpBehindAnEventWithoutAResult() {
+        try (EventReader reader =
+                EventReader.start(group, READER, Sold.class, stored::get, event -> handled.add(event.value()))) {
+            NODE.cluster()
+                    .await("the reader", () -> !join(group.readers()).readers().isEmpty());
+            join(group.submit(new Sell("a")));
+            NODE.cluster().await("the event", () -> !handled.isEmpty());
+
+            for (int bid = 0; bid < 40; bid++) {
+                join(group.submit(new Bid("x".repeat(500_000))));
+            }
+
+            NODE.cluster().await("the confirmation", () -> join(group.readers()).kept() == 0);
+            assertThat(reader.whenStopped()).isNotDone();
+        }
+    }
+
+    @Test
     void aHandlerThatStoresBarePositionsConfirmsThem() {
         keepBids("a", "b");
         EventReader.Handler<News> stores = event -> stored.set(Long.toString(event.position()));
