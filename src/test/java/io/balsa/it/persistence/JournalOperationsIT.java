@@ -135,12 +135,7 @@ final class JournalOperationsIT {
         join(ann.write("lost", 2));
         Waiting.await("the live query has the events that will be lost", () -> live.size() == 10);
 
-        nodes.kill(NODE);
-        Files.move(nodes.data(NODE), folder.resolve("lost"));
-        Files.move(copy, nodes.data(NODE));
-        verb("recover", "--data", nodes.data(NODE).toString(), "--i-accept-data-loss");
-        nodes.start(NODE);
-        nodes.awaitLeader();
+        recoverFrom(copy);
 
         assertThat(ann.write("after a gap", 1))
                 .failsWithin(Waiting.LIMIT)
@@ -160,6 +155,15 @@ final class JournalOperationsIT {
                 .containsExactly("lost 8", "lost 9", "recovered 8");
         assertThat(live.stream().map(Row::offset).toList()).isSorted().doesNotHaveDuplicates();
         return List.copyOf(live);
+    }
+
+    private void recoverFrom(Path copy) throws Exception {
+        nodes.kill(NODE);
+        Files.move(nodes.data(NODE), folder.resolve("lost"));
+        Files.move(copy, nodes.data(NODE));
+        verb("recover", "--data", nodes.data(NODE).toString(), "--i-accept-data-loss");
+        nodes.start(NODE);
+        nodes.awaitLeader();
     }
 
     private void restore() throws Exception {
@@ -194,10 +198,10 @@ final class JournalOperationsIT {
                 .isEqualTo(news));
     }
 
-    @SuppressWarnings("unchecked") // Pekko's registry takes a raw class
+    /** Pekko ignores the class, and a class literal would be raw. */
     private static DurableStateUpdateStore<String> states(ActorSystem<?> application) {
         return DurableStateStoreRegistry.get(application)
-                .getDurableStateStoreFor(DurableStateUpdateStore.class, "pekko.persistence.balsa.state");
+                .<DurableStateUpdateStore<String>>getDurableStateStoreFor(null, "pekko.persistence.balsa.state");
     }
 
     private String verb(String... line) {
