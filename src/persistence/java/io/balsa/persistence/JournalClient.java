@@ -1,5 +1,6 @@
 package io.balsa.persistence;
 
+import com.typesafe.config.Config;
 import io.balsa.InternalApi;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
@@ -13,12 +14,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
+import org.apache.pekko.event.LoggingAdapter;
 
 /**
  * The way from the plug-ins of one actor system to the state machine: through the extension {@link Balsa}, or through a
@@ -32,6 +35,15 @@ public final class JournalClient implements Extension {
     /** The most bytes that a command takes if it could be split, so that other commands need not wait long. */
     private static final int LARGEST_BATCH = 256 * 1024;
 
+    private static final String LEFT_BEHIND = "The journal of the single node in {} is not used, because the"
+            + " application names a cluster. Restore a backup of it into that cluster, or delete the folder";
+
+    private static final String NOT_STARTED = "The journal has not answered yet: {}. It starts once every node runs"
+            + " with raft.machines.journal = \"{}\"{}";
+
+    private final AtomicBoolean isFirstOutcome = new AtomicBoolean(true);
+    private final LoggingAdapter log;
+    private final boolean isOnlyAClient;
     private final Optional<SingleNode> single;
     private final Connection connection;
     private final TypedClient machine;
@@ -51,14 +63,20 @@ public final class JournalClient implements Extension {
     }
 
     private JournalClient(ExtendedActorSystem system) {
-        single = SingleNode.namesACluster(system.settings().config())
-                ? Optional.empty()
-                : Optional.of(new SingleNode(system));
+        Config config = system.settings().config();
+        log = system.log();
+        single = SingleNode.namesACluster(config) ? Optional.empty() : Optional.of(new SingleNode(system));
+        if (single.isEmpty()) {
+            SingleNode.leftBehind(config).ifPresent(folder -> log.warning(LEFT_BEHIND, folder));
+        }
+        isOnlyAClient = single.isEmpty()
+                && !config.hasPath("raft.node-id")
+                && config.getString("raft.discovery.address").isEmpty();
         connection = single.isPresent()
                 ? single.get().node().connection()
                 : Balsa.get(system).connection();
         machine = TypedClient.of(connection.machine(JournalMachine.NAME), JournalMachine.CODECS);
-        batchBytes = (int) Math.min(LARGEST_BATCH, system.settings().config().getBytes("raft.max-command-size") / 4);
+        batchBytes = (int) Math.min(LARGEST_BATCH, config.getBytes("raft.max-command-size") / 4);
     }
 
     static JournalClient of(ClassicActorSystemProvider system) {
@@ -85,9 +103,20 @@ public final class JournalClient implements Extension {
     private <R> CompletionStage<R> request(Supplier<CompletionStage<R>> send) {
         try {
             single.ifPresent(SingleNode::requireOnlyMember);
-            return send.get();
+            return isFirstOutcome.get() ? send.get().whenComplete(this::onFirstOutcome) : send.get();
         } catch (IllegalArgumentException | IllegalStateException unsent) {
             return CompletableFuture.failedFuture(unsent);
+        }
+    }
+
+    /** The client cannot tell a node that is not set up from one that is busy or down, so its error may mislead. */
+    private void onFirstOutcome(Object reply, Throwable failure) {
+        if (isFirstOutcome.getAndSet(false) && failure != null && single.isEmpty()) {
+            log.warning(
+                    NOT_STARTED,
+                    Stages.causeOf(failure).getMessage(),
+                    JournalMachine.class.getName(),
+                    isOnlyAClient ? ". This process has no raft.node-id, so it is only a client" : "");
         }
     }
 

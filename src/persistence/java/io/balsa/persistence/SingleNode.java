@@ -102,6 +102,14 @@ final class SingleNode {
                         && !UNSET.contains(config.getValue(key).unwrapped()));
     }
 
+    /** Returns the folder of an earlier single node, for an application that now names a cluster. */
+    static Optional<Path> leftBehind(Config config) {
+        Path folder = Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
+        boolean isInUse = config.hasPath("raft.node-id")
+                && config.getString("raft.node-id").equals(NAME);
+        return Optional.of(folder).filter(old -> !isInUse && old.toFile().isDirectory());
+    }
+
     /** @throws IllegalStateException when the application seems to be one of several instances */
     static void requireAlone(Config config, Map<String, String> environment) {
         Optional<String> sign = Stream.concat(

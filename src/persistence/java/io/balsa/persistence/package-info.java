@@ -1,6 +1,6 @@
 /**
  * Pekko Persistence on Balsa: a journal, a snapshot store, a durable state store, and their queries. An application
- * selects them with {@code include "balsa-persistence"}, and uses Pekko's API. {@link
+ * selects them by including {@code balsa-persistence.conf}, and uses Pekko's API. {@link
  * io.balsa.persistence.BalsaReadJournal} has the queries for Java, {@link io.balsa.persistence.BalsaScalaReadJournal}
  * those for Scala, and {@link io.balsa.persistence.JournalImport} moves another journal in.
  *

@@ -4,7 +4,10 @@ import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
@@ -13,6 +16,7 @@ import io.balsa.persistence.ClassicEntity.Stored;
 import io.balsa.persistence.machine.JournalMachine;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -71,6 +75,23 @@ final class JournalFaultsTest {
         writer.act(actor -> actor.saveSnapshot(new byte[3_000_000])).expect(SaveSnapshotFailure.class);
 
         writer.persist("second");
+    }
+
+    @Test
+    void aClientOfNodesWithoutTheStateMachineSaysWhatIsMissing() throws Exception {
+        Files.createDirectory(folder.resolve("local"));
+        try (TestCluster cluster = TestCluster.startSingleNode();
+                LogLines log = new LogLines(Level.WARN)) {
+            system = Applications.start(folder, PekkoApplications.clientOf(cluster));
+
+            assertThatThrownBy(
+                            () -> Applications.all(Applications.queries(system).currentPersistenceIds(), system))
+                    .hasRootCauseInstanceOf(RefusedException.class);
+
+            for (String hint : List.of(JournalMachine.class.getName(), "no raft.node-id", "local is not used")) {
+                log.await(hint);
+            }
+        }
     }
 
     @Test
