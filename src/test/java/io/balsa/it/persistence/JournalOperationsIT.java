@@ -124,12 +124,7 @@ final class JournalOperationsIT {
 
     /** Returns the events that queries have given, including those that the recovery has lost. */
     private List<Row> recoverWithLoss(ActorSystem<?> application, LocalAccount ann, Summary saved) throws Exception {
-        Path copy = folder.resolve("copy");
-        nodes.freeze(NODE);
-        assertThat(Shell.run("cp", "-a", nodes.data(NODE).toString(), copy.toString())
-                        .err())
-                .isEmpty();
-        nodes.thaw(NODE);
+        Path copy = copyOfFolder();
         List<Row> live = new CopyOnWriteArrayList<>();
         CompletionStage<Done> following = Row.liveAfter(0, application).runForeach(live::add, application);
         join(ann.write("lost", 2));
@@ -155,6 +150,16 @@ final class JournalOperationsIT {
                 .containsExactly("lost 8", "lost 9", "recovered 8");
         assertThat(live.stream().map(Row::offset).toList()).isSorted().doesNotHaveDuplicates();
         return List.copyOf(live);
+    }
+
+    private Path copyOfFolder() throws Exception {
+        Path copy = folder.resolve("copy");
+        nodes.freeze(NODE);
+        assertThat(Shell.run("cp", "-a", nodes.data(NODE).toString(), copy.toString())
+                        .err())
+                .isEmpty();
+        nodes.thaw(NODE);
+        return copy;
     }
 
     private void recoverFrom(Path copy) throws Exception {
