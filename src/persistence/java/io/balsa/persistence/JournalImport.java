@@ -39,6 +39,7 @@ public final class JournalImport {
     private final ActorSystem system;
     private final Events events;
     private final Snapshots snapshots;
+    private final Turns turns = new Turns();
     private final EventAdapters adapters;
     private final Function<EventEnvelope, Set<String>> tagger;
 
@@ -67,6 +68,21 @@ public final class JournalImport {
             String readJournal,
             String snapshotStore,
             Function<EventEnvelope, Set<String>> tagger) {
+        return run(system, readJournal, snapshotStore, tagger, Source.empty());
+    }
+
+    /**
+     * Does the same, and also copies entities that the other journal does not list. The JDBC plug-in, for example,
+     * leaves out those whose events are all deleted, although they may have a snapshot.
+     *
+     * @param moreIds persistence ids, such as all those in the table of snapshots; they may be listed too
+     */
+    public static CompletionStage<Offset> run(
+            ClassicActorSystemProvider system,
+            String readJournal,
+            String snapshotStore,
+            Function<EventEnvelope, Set<String>> tagger,
+            Source<String, NotUsed> moreIds) {
         ReadJournal other = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, readJournal);
         if (!(other instanceof CurrentPersistenceIdsQuery ids
                 && other instanceof CurrentEventsByPersistenceIdQuery from)) {
@@ -79,8 +95,11 @@ public final class JournalImport {
         }
         JournalImport copy = new JournalImport(system.classicSystem(), tagger);
         return ids.currentPersistenceIds()
-                .mapAsyncUnordered(ENTITIES_AT_ONCE, id -> copy.copyEvents(from, id)
-                        .thenCompose(done -> copy.copySnapshot(snapshotStore, id)))
+                .concat(moreIds)
+                .mapAsyncUnordered(
+                        ENTITIES_AT_ONCE,
+                        id -> copy.turns.take(id, () -> copy.copyEvents(from, id)
+                                .thenCompose(done -> copy.copySnapshot(snapshotStore, id))))
                 .run(system)
                 .thenCompose(done -> JournalClient.of(system).read(new ReadIds(0, 0)))
                 .thenApply(Ids::newest)

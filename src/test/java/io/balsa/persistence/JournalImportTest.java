@@ -122,6 +122,23 @@ final class JournalImportTest {
     }
 
     @Test
+    void copiesTheSnapshotOfAnEntityThatOnlyTheCallerLists() {
+        ClassicEntity.recover(system, "emptied", "pekko.persistence.journal.inmem", "jdbc-snapshot-store")
+                .persist("one")
+                .act(actor -> actor.saveSnapshot("state"))
+                .expect(SaveSnapshotSuccess.class);
+        add("ann", 1, "one");
+        Source<String, NotUsed> withSnapshots = Source.from(List.of("ann", "emptied"));
+
+        join(JournalImport.run(system, "jdbc-read-journal", "jdbc-snapshot-store", any -> Set.of(), withSnapshots));
+
+        Recovered emptied = ClassicEntity.recover(system, "emptied").recovered();
+        assertThat(emptied.snapshot().snapshot()).isEqualTo("state");
+        assertThat(emptied.lastSequenceNr()).isEqualTo(1);
+        assertThat(ClassicEntity.recover(system, "ann").recovered().events()).containsExactly("one");
+    }
+
+    @Test
     void neverCopiesHalfOfASplitEvent() {
         add("ann", 1, "x".repeat(300_000));
         add("ann", 1, "x".repeat(300_000));
