@@ -43,8 +43,6 @@ import java.util.stream.IntStream;
  * encoded, or would reach its handler as a different value.
  */
 public final class TypedClient {
-    private static final BiConsumer<Integer, Boolean> UNCOUNTED = (bytes, isWanted) -> {};
-
     private final BalsaClient client;
     private final Optional<String> set;
     private final Deferred<PerShard<Group>> groups;
@@ -250,7 +248,7 @@ public final class TypedClient {
      * @throws IllegalArgumentException when the name or the type is invalid
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type) {
-        return subscriptions(reader, type, UNCOUNTED).apply(Bookmarks.CONFIRMED);
+        return subscriptions(reader, type).apply(Bookmarks.CONFIRMED);
     }
 
     /**
@@ -264,7 +262,7 @@ public final class TypedClient {
         if (after < 0) {
             throw new IllegalArgumentException("no event has the position " + after + ": give 0 before the first");
         }
-        return subscriptions(reader, type, UNCOUNTED).apply(Bookmarks.of(new Bookmark(after, Bookmark.NO_SOURCE)));
+        return subscriptions(reader, type).apply(Bookmarks.of(new Bookmark(after, Bookmark.NO_SOURCE)));
     }
 
     /**
@@ -275,7 +273,11 @@ public final class TypedClient {
      * @throws IllegalArgumentException when it is not a valid bookmark
      */
     public <E> EventSubscription<E> events(String reader, Class<E> type, String bookmark) {
-        return subscriptions(reader, type, UNCOUNTED).apply(Bookmarks.parse(bookmark));
+        return subscriptions(reader, type).apply(Bookmarks.parse(bookmark));
+    }
+
+    private <E> Function<Bookmarks, EventSubscription<E>> subscriptions(String reader, Class<E> type) {
+        return subscriptions(reader, type, (bytes, isWanted) -> {});
     }
 
     /**
