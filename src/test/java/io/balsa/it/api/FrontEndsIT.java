@@ -61,8 +61,8 @@ final class FrontEndsIT {
                 .filter(one -> !Group.SET.group(Group.SET.shardOf(one)).equals(Group.SHARD.id()))
                 .findFirst()
                 .orElseThrow();
-        String name = "{" + tag + "}foreign";
-        HttpCaller.Answer overHttp = nodes.in(Group.SHARD).put(1, "/api/v1/kv/%7B" + tag + "%7Dforeign", "1");
+        String name = "{" + tag + "}/foreign";
+        HttpCaller.Answer overHttp = nodes.in(Group.SHARD).put(1, "/api/v1/kv/%7B" + tag + "%7D%2Fforeign", "1");
         Shell.Result ofVerb = nodes.verb("--group", Group.SHARD.id(), "put", name, "1");
 
         assertThat(overHttp.status()).isEqualTo(400);
@@ -70,7 +70,8 @@ final class FrontEndsIT {
         assertThat(List.of(overHttp.text(), ofVerb.err())).allMatch(text -> text.contains("another shard"));
         try (Connection cluster = nodes.connect(ClientKind.HTTP, 1);
                 Coordination shard = Coordination.of(Group.SHARD.of(cluster))) {
-            assertThatThrownBy(() -> shard.map("tags").put(name, "1")).isInstanceOf(RefusedException.class);
+            assertThatThrownBy(() -> shard.map("{" + tag + "}").put("foreign", "1"))
+                    .isInstanceOf(RefusedException.class);
             assertThatThrownBy(() -> shard.lock(name).tryAcquire()).isInstanceOf(RefusedException.class);
         }
     }
