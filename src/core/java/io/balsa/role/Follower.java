@@ -427,9 +427,8 @@ final class Follower extends Role {
     @Override
     Behavior<RaftMessage> onPreVote(PreVote.Request request) {
         if (request.term() > term && leader.equals(Optional.of(request.from()))) {
-            campaignTimer.onLeaderCampaigns();
-        }
-        if (!request.last().isAtLeastAsUpToDateAs(node.log().last())) {
+            campaignTimer.onLeaderCampaigns(request.from());
+        } else if (!request.last().isAtLeastAsUpToDateAs(node.log().last())) {
             campaignTimer.onCandidateBehind();
         }
         return super.onPreVote(request);

@@ -30,7 +30,7 @@ import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.replication.Replication;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
-import io.balsa.role.time.HeartbeatPace;
+import io.balsa.role.time.Pace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,14 +58,11 @@ final class Leader extends Role implements Replica.Proposer {
     private final JoinRequests joinRequests;
     private final Replica.Upkeep upkeep;
     private final CheckQuorum checkQuorum;
-    private final HeartbeatPace pace;
-    private boolean hasRested;
 
     private Leader(Server server) {
         super(server);
         server.stallDetector().elected(node.clock().now());
-        this.pace = new HeartbeatPace(node.clock().timing());
-        this.checkQuorum = new CheckQuorum(node.clock(), pace);
+        this.checkQuorum = new CheckQuorum(node.clock());
         this.followers = new Followers(node, server.admission()::reportSetBack);
         this.replication = new Replication(node, followers);
         this.log = new LeaderLog(node, followers, replication);
@@ -86,11 +83,12 @@ final class Leader extends Role implements Replica.Proposer {
         Node node = server.node();
         node.clock().stopElection();
         node.clock().endElections();
-        node.clock().heartbeats().start();
         node.history().lead(node.currentTerm(), server.founding().givesId(), server::randomNumber);
         server.reportRole(NAME, Optional.of(node.id()), reason);
         Leader role = new Leader(server);
-        server.reportLeadership(new LeaderInspection(role.followers, role.proposals));
+        node.clock().heartbeats().start(role::strain);
+        server.reportLeadership(new LeaderInspection(
+                role.followers, role.proposals, node.clock().heartbeats()));
         role.appendFirstEntries();
         role.upkeep.prepareForCommands();
         role.replication.heartbeat();
@@ -287,32 +285,9 @@ final class Leader extends Role implements Replica.Proposer {
         }
     }
 
+    /** Sends heartbeats (§5.2) and checks timeouts, or steps down if the majority is lost (thesis §6.2). */
     private Behavior<RaftMessage> onTick() {
-        long now = node.clock().now();
-        long delay = pacingDelay();
-        if (!hasRested && (server.vouching().skips(node.clock().heartbeats()) || pace.skips(now, delay))) {
-            return this;
-        }
-        server.dropQueuedTicks(node.clock().heartbeats());
-        pace.begin(now, delay);
-        return onHeartbeat();
-    }
-
-    /** A lease does not grow with the delay, so its heartbeats keep their interval. */
-    private long pacingDelay() {
-        if (replication.lease().needsPromises() || server.vouching().isCrowded() || !server.isShortOfCpu()) {
-            return 0;
-        }
-        long delay = node.peers().majorityDelay();
-        return server.vouching().coversAllPeers() ? delay : pace.withoutPulses(delay);
-    }
-
-    /** Steps down when the leader has lost its majority (thesis §6.2), or sends heartbeats and checks timeouts. */
-    private Behavior<RaftMessage> onHeartbeat() {
-        boolean beats = !server.vouching().isOn()
-                || !reads.isIdle()
-                || !followers.needNoHeartbeat(replication.lease().needsPromises());
-
+        boolean beats = needsHeartbeat();
         followers.onTick(beats);
         if (beats && checkQuorum.isLost(followers.quorumHeard())) {
             return onMajorityLost();
@@ -321,29 +296,45 @@ final class Leader extends Role implements Replica.Proposer {
             finishPendingWork();
             return Follower.inSameTerm(server, "it has heard of another history, which goes first");
         }
-        server.stallDetector()
-                .tick(
-                        node.clock().now(),
-                        hasRested || node.log().durable().equals(node.log().last()));
         followers.applyConfiguration();
         if (beats) {
             replication.heartbeat();
         }
         doPeriodicWork();
-        node.clock().heartbeats().restFor(beats ? 0 : untilWork());
-        hasRested = node.clock().heartbeats().isResting();
+        node.clock().heartbeats().done(beats ? 0 : untilWork());
         return leadershipTransfer.mustStepDown() ? stepDown("it is suspended") : reconfigure();
     }
 
-    /** A leader that was about to hand over leaves the next election to the others. */
+    /** In an idle shard, the pulses of the nodes replace the heartbeats (decision 67). */
+    private boolean needsHeartbeat() {
+        return !server.vouching().isOn()
+                || !reads.isIdle()
+                || !followers.needNoHeartbeat(replication.lease().needsPromises());
+    }
+
+    /** A lease does not grow with the delay, so its heartbeats keep their interval. */
+    private Pace.Strain strain() {
+        return replication.lease().needsPromises() ? Pace.Strain.NONE : server.strain();
+    }
+
+    /**
+     * A request for pre-votes tells the followers that still hear this server that it has stepped down. A leader that
+     * was about to hand over ignores the answers, and so leaves the next election to the others.
+     */
     private Behavior<RaftMessage> onMajorityLost() {
         boolean wasHandingOver = leadershipTransfer.blocksNewCommands();
         finishPendingWork();
         String reason = "no majority heard for " + node.clock().millisSince(followers.quorumHeard()) + " ms";
-        return wasHandingOver ? Follower.inSameTerm(server, reason) : Follower.withoutMajority(server, reason);
+        if (wasHandingOver) {
+            PreCandidate.askAll(node);
+            return Follower.inSameTerm(server, reason);
+        }
+        return Follower.withoutMajority(server, reason);
     }
 
     private void doPeriodicWork() {
+        server.stallDetector()
+                .tick(node.clock().now(), node.log().durable().equals(node.log().last()));
         replication.resend();
         reads.proceed();
         reads.expire();

@@ -48,7 +48,7 @@ final class PreCandidate extends Role {
         if (role.votes.isWon()) {
             return Candidate.campaign(server, "it is the only voter", false);
         }
-        role.askAll();
+        askAll(node);
         return role;
     }
 
@@ -69,12 +69,12 @@ final class PreCandidate extends Role {
         return new StatusReport(node, NAME, leader(), false);
     }
 
-    private void askAll() {
+    static void askAll(Node node) {
         node.peers()
                 .tellAll(
                         node.log().configuration()::isVoter,
                         self -> new PreVote.Request(
-                                self, proposedTerm, node.log().last()));
+                                self, node.currentTerm() + 1, node.log().last()));
     }
 
     private Behavior<RaftMessage> onAnswer(PreVote.Response response) {

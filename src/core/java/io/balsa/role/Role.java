@@ -381,10 +381,6 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHelloTick() {
         node.history().tick();
-        if (server.vouching().skips(node.clock().hellos())) {
-            return this;
-        }
-        server.dropQueuedTicks(node.clock().hellos());
         server.vouching().beforeTick(hearsLeader());
         server.showPosition();
         node.otherHistories().tick(node.peers()::isMember);

@@ -2,6 +2,8 @@ package io.balsa.role;
 
 import io.balsa.machine.HostedMachines;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.Urgency;
@@ -21,8 +23,7 @@ import io.balsa.role.state.NodeInspection;
 import io.balsa.role.state.Replica;
 import io.balsa.role.state.Workers;
 import io.balsa.role.time.Clock;
-import io.balsa.role.time.ElectionTimeout;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.StorageException;
 import io.balsa.trace.RaftEvent;
@@ -96,7 +97,7 @@ final class Server {
         environment.observer().recovered(new NodeInspection(node, view::role));
         vouching.review();
         showPosition();
-        node.clock().hellos().start();
+        node.clock().hellos().start(() -> vouching.coversAllPeers() ? strain() : Pace.Strain.NONE);
         greet();
         node.recorder().started(node.configuration());
         return node.recorder().observe(Follower.started(this), vouching::beforeMessage, this::afterMessage);
@@ -106,30 +107,31 @@ final class Server {
         current = next;
     }
 
+    /**
+     * Any message may have brought work, so no handler has to remember to wake the server. The requests of monitoring
+     * are the exception: they change nothing, and would keep all shards awake.
+     */
     private void afterMessage(RaftMessage message) {
         view.countHandled();
+        Clock clock = node.clock();
+        boolean onlyReads = message instanceof AdminRequest.GetStatus || message instanceof AdminRequest.GetCondition;
+        if (message != Local.Tick.HEARTBEAT && !onlyReads) {
+            clock.heartbeats().hasten();
+        }
+        if (message != Local.Tick.HELLO && !onlyReads && !clock.heartbeats().isResting()) {
+            clock.hellos().hasten();
+        }
         if (presence.isPresent()) {
-            vouching.afterMessage(message, view.isLeader(), current.relyOnPulses());
+            vouching.afterMessage(view.isLeader(), current.relyOnPulses());
         }
     }
 
     /** Only the main group measures its timers, so a shard asks its node. */
-    boolean isShortOfCpu() {
-        return presence.isPresent()
-                ? presence.get().host().isShortOfCpu()
+    Pace.Strain strain() {
+        boolean isStrained = presence.isPresent()
+                ? presence.get().host().isStrained()
                 : node.measures().timers().showsShortage(node.clock().now());
-    }
-
-    /**
-     * Keeps periodic work from filling the mailbox of a server that is short of CPU. The next tick then waits for the
-     * whole mailbox, so this begins only when the delay of messages has lengthened the timeouts.
-     */
-    void dropQueuedTicks(Ticker ticker) {
-        if (node.peers().majorityDelay()
-                        > ElectionTimeout.harmlessDelay(node.clock().timing())
-                && isShortOfCpu()) {
-            ticker.dropQueued();
-        }
+        return isStrained ? new Pace.Strain(node.peers().majorityDelay(), vouching.coversAllPeers()) : Pace.Strain.NONE;
     }
 
     Vouching vouching() {

@@ -13,32 +13,23 @@ final class NodeNews implements Presence.Host {
     /** A clock that has moved by more milliseconds may change the date of a shard. */
     private static final long CLOCK_STEP = 125;
 
-    private static final int AFFORDABLE = 16;
+    /** The ticks of so many shards could take the processor time that they need to come to rest. */
+    private static final int CROWD = 32;
 
     private final AtomicLong codeChanges = new AtomicLong();
     private final AtomicLong clockChanges = new AtomicLong();
     private volatile Map<NodeId, Long> clockOffsets = Map.of();
     private volatile Set<NodeId> heard = Set.of();
     private volatile boolean allowsPulses;
-    private volatile int awake;
-    private volatile boolean isShortOfCpu;
+    private volatile boolean isStrained;
 
     @Override
-    public int crowding() {
-        return awake / AFFORDABLE;
+    public boolean isStrained() {
+        return isStrained;
     }
 
-    void noteAwake(int shards) {
-        awake = shards;
-    }
-
-    @Override
-    public boolean isShortOfCpu() {
-        return isShortOfCpu;
-    }
-
-    void noteCpu(boolean isShort) {
-        isShortOfCpu = isShort;
+    void noteLoad(boolean isShortOfCpu, long awakeShards) {
+        isStrained = isShortOfCpu || awakeShards >= CROWD;
     }
 
     @Override

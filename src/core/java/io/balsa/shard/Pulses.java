@@ -9,7 +9,7 @@ import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.role.peer.Presence;
-import io.balsa.role.time.HeartbeatPace;
+import io.balsa.role.time.Pace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +40,7 @@ final class Pulses {
     private final Environment node;
     private final ActorContext<RaftMessage> context;
     private final BiConsumer<String, Local.PeerRow> shards;
-    private final HeartbeatPace pace;
+    private final Pace pace;
     private final Map<NodeId, PulseLink> links = new TreeMap<>();
     private final Map<String, Presence.State> states = new TreeMap<>();
 
@@ -57,7 +57,12 @@ final class Pulses {
         this.node = node;
         this.context = context;
         this.shards = shards;
-        this.pace = new HeartbeatPace(node.settings().timing());
+        Settings.Timing timing = node.settings().timing();
+        this.pace = new Pace(
+                timing,
+                timing.heartbeat(),
+                () -> new Pace.Strain(isShortOfCpu() ? majorityDelay : 0, true),
+                node.nanos().getAsLong());
     }
 
     /** Sets the row of a shard for the next pulses, or removes it. */
@@ -131,9 +136,15 @@ final class Pulses {
         }
         Collections.sort(delays);
         majorityDelay = delays.isEmpty() ? majorityDelay : delays.get((delays.size() - 1) / 2);
-        long slowedBy = isShortOfCpu() ? majorityDelay : 0;
-        if (!pace.skips(now, slowedBy)) {
-            Duration next = pace.begin(now, slowedBy);
+        sendIfDue(now);
+    }
+
+    /** The pulses go with the tick that is closest to the end of their interval. */
+    private void sendIfDue(long now) {
+        pace.hasten(now);
+        if (pace.untilDue(now) <= node.settings().timing().heartbeat().toNanos() / 2) {
+            pace.done(now, 0);
+            Duration next = Duration.ofNanos(pace.span());
             links.forEach((peer, link) -> link.send(voters.containsKey(peer), majorityDelay, next));
         }
     }

@@ -12,8 +12,11 @@ import io.balsa.protocol.PreVote;
 import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
+import io.balsa.role.Environment;
 import io.balsa.role.RaftNode;
 import io.balsa.role.time.ElectionTimeout;
+import io.balsa.role.time.Pace;
+import io.balsa.role.time.Ticker;
 import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.HashSet;
@@ -60,6 +63,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private final Outages outages = new Outages(running);
     private final Rotation newsRounds = new Rotation(SHARDS_PER_ROUND);
     private final Pulses pulses;
+    private final Ticker ticker;
     private long ticks;
 
     /** The last map of which all supervisors have been told. */
@@ -70,8 +74,10 @@ public final class ShardHost extends AbstractBehavior<Object> {
     /** False while every shard that runs here is known to be in its place. */
     private boolean mayBeChanging;
 
-    private ShardHost(ActorContext<Object> context, ActorContext<RaftMessage> ofLinks, GroupServers servers) {
+    private ShardHost(
+            ActorContext<Object> context, ActorContext<RaftMessage> ofLinks, GroupServers servers, Ticker ticker) {
         super(context);
+        this.ticker = ticker;
         this.pulses = new Pulses(servers.node(), ofLinks, outages::onRow);
         this.servers = servers;
         this.declared = Set.copyOf(servers.shards().declared().groups());
@@ -89,9 +95,11 @@ public final class ShardHost extends AbstractBehavior<Object> {
             servers.node().links().watchConnections(context);
             context.watch(RaftNode.largeMessageReceiver(context));
             return Behaviors.withTimers(timers -> {
-                timers.startTimerWithFixedDelay(
-                        Local.Tick.HEARTBEAT, servers.node().settings().timing().heartbeat());
-                return Behaviors.<Object>setup(own -> new ShardHost(own, context, servers))
+                Environment node = servers.node();
+                Ticker ticker =
+                        new Ticker(timers, Local.Tick.HEARTBEAT, node.settings().timing(), node.nanos());
+                ticker.start(() -> Pace.Strain.NONE);
+                return Behaviors.<Object>setup(own -> new ShardHost(own, context, servers, ticker))
                         .narrow();
             });
         });
@@ -166,16 +174,17 @@ public final class ShardHost extends AbstractBehavior<Object> {
         if (++ticks % Math.max(1, timing.hello().toNanos() / interval) == 0) {
             spreadNews();
         }
+        ticker.done(0);
         return this;
     }
 
     private void spreadNews() {
         NodeNews news = servers.shards().news();
         news.noteHeard(pulses.clockOffsets());
-        news.noteCpu(pulses.isShortOfCpu());
         newsRounds.next(running.values()).forEach(RunningShard::wakeForNews);
-        news.noteAwake(
-                (int) running.values().stream().filter(RunningShard::isAwake).count());
+        news.noteLoad(
+                pulses.isShortOfCpu(),
+                running.values().stream().filter(RunningShard::isAwake).count());
     }
 
     private Behavior<Object> onConnectionClosed(Local.ConnectionClosed closed) {

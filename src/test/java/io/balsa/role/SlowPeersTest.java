@@ -125,52 +125,36 @@ final class SlowPeersTest {
         assertThat(600 + timeUntil(PreCandidate.NAME)).isGreaterThanOrEqualTo(3 * 600);
     }
 
+    /** The configured interval allows 12 heartbeats in that time. */
     @ParameterizedTest
     @CsvSource({
-        "true, 600, false, 3",
-        "true, 250, false, 4",
-        "true, 150, false, 6",
-        "true, 100, false, 12",
-        "false, 600, false, 12",
-        "true, 600, true, 12"
+        "true, 600, false, 3, 4",
+        "true, 100, false, 12, 13",
+        "false, 600, false, 12, 13",
+        "true, 600, true, 12, 13"
     })
-    void aLeaderThatIsShortOfCpuPausesForTheDelayUnlessItRenewsALease(
-            boolean isShortOfCpu, int delayMillis, boolean hasLeaseReads, int heartbeats) {
+    void aLeaderThatIsShortOfCpuSendsFewerHeartbeatsWhileMessagesAreLateUnlessItRenewsALease(
+            boolean isShortOfCpu, int delayMillis, boolean hasLeaseReads, int fewest, int most) {
         leadSlowly(isShortOfCpu, delayMillis);
         if (hasLeaseReads) {
             readUnderLease();
         }
         answeredRoundsIn(400);
 
-        assertThat(answeredRoundsIn(1_200)).isEqualTo(heartbeats);
+        assertThat(answeredRoundsIn(1_200)).isBetween(fewest, most);
         assertThat(server.role()).isEqualTo(Leader.NAME);
     }
 
     @Test
-    void suchALeaderLeavesOutNoTickThatIsLateByItself() {
-        leadSlowly(true, 600);
-        answeredRoundsIn(800);
-
-        for (int tick = 0; tick < 3; tick++) {
-            server.pause(300);
-            assertThat(answeredRoundsIn(100)).isOne();
-        }
-    }
-
-    /** The lease keeps the configured interval. The first tick for heartbeats is the one that is stuck. */
-    @ParameterizedTest
-    @CsvSource({"true, 190, 2, 1", "true, 150, 9, 3", "false, 190, 9, 3"})
-    void itDropsTheTicksThatHaveQueuedUpOnceTheTimeoutsHaveGrown(
-            boolean isShortOfCpu, int delayMillis, int heartbeats, int hellos) {
-        leadSlowly(isShortOfCpu, delayMillis);
-        readUnderLease();
+    void ticksDoNotQueueUpWhileAServerIsBusy() {
+        server.lead();
         answeredRoundsIn(300);
 
         server.passWhileSending(900);
 
         List<RaftMessage> sent = server.receivedWithHellos(N2);
-        assertThat(sent).filteredOn(AppendEntries.Request.class::isInstance).hasSize(heartbeats);
-        assertThat(sent).filteredOn(Hello.class::isInstance).hasSize(hellos);
+        assertThat(sent).filteredOn(AppendEntries.Request.class::isInstance).hasSizeBetween(1, 2);
+        assertThat(sent).filteredOn(Hello.class::isInstance).hasSize(1);
     }
 
     private void leadSlowly(boolean isShortOfCpu, int delayMillis) {

@@ -6,11 +6,14 @@ import io.balsa.role.command.Proposals;
 import io.balsa.role.observer.Observer;
 import io.balsa.role.replication.Followers;
 import io.balsa.role.replication.Progress;
+import io.balsa.role.time.Ticker;
+import java.time.Duration;
 import java.util.OptionalLong;
 
 /** Shows a leader to tests, which can change nothing through it. */
 @InternalApi
-public record LeaderInspection(Followers followers, Proposals proposals) implements Observer.Leadership {
+public record LeaderInspection(Followers followers, Proposals proposals, Ticker heartbeats)
+        implements Observer.Leadership {
     @Override
     public OptionalLong matchIndex(NodeId follower) {
         Progress progress = followers.get(follower);
@@ -32,5 +35,10 @@ public record LeaderInspection(Followers followers, Proposals proposals) impleme
     @Override
     public long pendingBytes() {
         return proposals.pendingBytes();
+    }
+
+    @Override
+    public Duration tickInterval() {
+        return Duration.ofNanos(heartbeats.span());
     }
 }

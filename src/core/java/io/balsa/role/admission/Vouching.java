@@ -3,17 +3,13 @@ package io.balsa.role.admission;
 import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Edition;
 import io.balsa.protocol.Local;
-import io.balsa.protocol.RaftMessage;
 import io.balsa.role.log.RaftLog;
 import io.balsa.role.peer.PeerLink;
 import io.balsa.role.peer.Presence;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
-import io.balsa.role.time.Clock;
-import io.balsa.role.time.Ticker;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -22,8 +18,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Lets the server of a shard rest while the pulses of the nodes vouch for its peers. Every message starts the ticks
- * again, and only a tick that has found no work ends them, so no handler has to remember to wake the server. The
- * requests of monitoring are the exception: they change nothing, and would keep all shards awake.
+ * again, and only a tick that has found no work ends them.
  *
  * <p>Only sound voters at format level 6 take part. Any other server, and the main group, sends and gets heartbeats and
  * greetings at every interval.
@@ -99,26 +94,10 @@ public final class Vouching {
                         && (hasLeader || presence.orElseThrow().host().hearsPulsesOf(link.peer())));
     }
 
-    /**
-     * Whether to leave this tick out, because many shards are awake and messages are late. Their ticks could otherwise
-     * take the processor time that they need to come to rest. The pause stays below the timeouts, which grow with that
-     * delay.
-     */
-    public boolean skips(Ticker ticker) {
-        return coversAllPeers()
-                && ticker.skips(
-                        presence.orElseThrow().host().crowding(), node.peers().majorityDelay());
-    }
-
     /** Whether all other members are voters that can rely on pulses instead of heartbeats. */
     public boolean coversAllPeers() {
         return !accepted.isEmpty()
                 && accepted.size() == node.configuration().members().size() - 1;
-    }
-
-    /** Whether so many shards are awake that {@link #skips} slows their ticks down. */
-    public boolean isCrowded() {
-        return presence.isPresent() && presence.get().host().crowding() > 1;
     }
 
     /** Call it at the beginning of each tick for greetings. */
@@ -127,7 +106,7 @@ public final class Vouching {
         review();
     }
 
-    /** Ends the ticks for greetings until there is work. */
+    /** Starts the timer for the next tick for greetings, which rests until there is work. */
     public void afterTick(boolean hasWork) {
         RaftLog log = node.log();
         boolean isBusy = hasWork
@@ -137,7 +116,7 @@ public final class Vouching {
                 || node.commitQueue().applied() < log.last().index();
         node.clock()
                 .hellos()
-                .restFor(
+                .done(
                         isBusy
                                 ? 0
                                 : node.peers()
@@ -155,21 +134,13 @@ public final class Vouching {
     }
 
     /**
-     * Starts the ticks that a message may have made necessary, and shows the new state to the node.
+     * Shows the new state to the node.
      *
      * @param follows the leader, while this server needs no heartbeats of it
      */
-    public void afterMessage(RaftMessage message, boolean leads, Optional<NodeId> follows) {
-        Clock clock = node.clock();
-        boolean onlyReads = message instanceof AdminRequest.GetStatus || message instanceof AdminRequest.GetCondition;
-        if (message != Local.Tick.HEARTBEAT && !onlyReads) {
-            clock.heartbeats().resume();
-        }
-        if (message != Local.Tick.HELLO && !onlyReads && !clock.heartbeats().isResting()) {
-            clock.hellos().resume();
-        }
+    public void afterMessage(boolean leads, Optional<NodeId> follows) {
         Presence shown = presence.orElseThrow();
-        if (clock.hellos().isResting()) {
+        if (node.clock().hellos().isResting()) {
             shown.restUntil(news);
         }
         shown.show(new Presence.State(start, node.currentTerm(), node.commitIndex(), leads, follows, accepted));

@@ -6,7 +6,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import io.balsa.role.state.Node;
 import io.balsa.role.time.ElectionTimeout;
-import io.balsa.role.time.HeartbeatPace;
+import io.balsa.role.time.Pace;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -70,11 +70,11 @@ public final class CampaignTimer {
     public boolean relyOnPulses(NodeId leader) {
         leaderHeard = lastHeard(leader);
         boolean before = vouched;
-        vouched = node.peers().vouchFor(leader).leadsIn(node.currentTerm());
+        vouched = !steppedDown && node.peers().vouchFor(leader).leadsIn(node.currentTerm());
         if (vouched && !before) {
             forgetDoubts();
             node.clock().stopElection();
-        } else if (before && !vouched) {
+        } else if (before && !vouched && !isEarly) {
             node.clock().armElection(isFirstInLine(leader), leaderHeard);
         }
         return vouched;
@@ -107,14 +107,27 @@ public final class CampaignTimer {
         campaignEarly(node.clock().timing().heartbeat());
     }
 
-    /** The leader asks for pre-votes, so it leads no longer. Promises to it remain in force. */
-    public void onLeaderCampaigns() {
+    /**
+     * The leader asks for pre-votes, so it leads no longer. If it hears the answers, it is elected again within a round
+     * trip. After that time the first in line campaigns. Promises to the leader remain in force.
+     */
+    public void onLeaderCampaigns(NodeId leader) {
         steppedDown = true;
+        if (isFirstInLine(leader)) {
+            campaignEarly(node.clock()
+                    .timing()
+                    .heartbeat()
+                    .plusNanos(node.peers().link(leader).latestDelay()));
+        }
     }
 
-    /** A candidate lacks entries of this server. If the leader's connection has ended, this server takes its turn. */
+    private boolean isLeaderGone() {
+        return closed || steppedDown;
+    }
+
+    /** A candidate lacks entries of this server. If the leader is gone, this server takes its turn. */
     public void onCandidateBehind() {
-        if (closed && node.replica().priority() > 0) {
+        if (isLeaderGone() && node.replica().priority() > 0) {
             SortedSet<NodeId> voters = node.configuration().voters();
             campaignEarly(BETWEEN_RIVALS.multipliedBy(
                     voters.size() > 3 ? voters.headSet(node.id()).size() : 0));
@@ -133,8 +146,7 @@ public final class CampaignTimer {
         Timing timing = node.clock().timing();
         if (!vouched
                 && !node.clock().isWithin(timing.lateAfter(), leaderHeard)
-                && !node.clock()
-                        .isWithin(HeartbeatPace.lateAfter(timing, node.peers().majorityDelayOf(leader)), leaderHeard)) {
+                && !node.clock().isWithin(Pace.lateAfter(timing, node.peers().majorityDelayOf(leader)), leaderHeard)) {
             node.recorder().heartbeatLate(leader, Duration.ofMillis(node.clock().millisSince(leaderHeard)));
         }
     }
@@ -143,8 +155,7 @@ public final class CampaignTimer {
     public boolean hears(NodeId leader) {
         // Only the leader's own delay counts, so that a slow follower does not hold up the election of a quick one.
         long delay = node.peers().majorityDelayOf(leader);
-        return !closed
-                && !steppedDown
+        return !isLeaderGone()
                 && node.clock()
                         .isWithin(
                                 ElectionTimeout.forDelay(node.clock().timing(), delay)
@@ -154,6 +165,9 @@ public final class CampaignTimer {
 
     /** Describes for how long the leader has not been heard. */
     public String silenceOf(NodeId leader) {
+        if (steppedDown) {
+            return leader + " has stepped down";
+        }
         return closed
                 ? "the connection from " + leader + " has closed"
                 : "silence of " + leader + " for " + node.clock().millisSince(leaderHeard) + " ms";
@@ -226,7 +240,7 @@ public final class CampaignTimer {
 
     /** A slow voter has a long election timeout, so it counts only when the election does not wait for that. */
     private int priorityOf(NodeId voter) {
-        if (!closed && !isQuick(voter)) {
+        if (!isLeaderGone() && !isQuick(voter)) {
             return 0;
         } else if (voter.equals(node.id())) {
             return node.replica().priority();

@@ -14,7 +14,7 @@ import io.balsa.role.replication.Followers;
 import io.balsa.role.replication.Progress;
 import io.balsa.role.state.CompletedAdminRequests;
 import io.balsa.role.state.Node;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -278,7 +278,7 @@ public final class LeadershipTransfer {
         return followers.ids().stream().anyMatch(other -> !node.peers().isQuiet(other) && isPreferred(other))
                 ? Math.min(
                         untilRetry(TIMEOUTS_BEFORE_PREFERRED), electionTimeout().toNanos()) // the timeout may shrink
-                : Ticker.NEVER;
+                : Pace.NEVER;
     }
 
     /**

@@ -22,6 +22,7 @@ public final class StallDetector {
     private final Supplier<Duration> timeout;
     private long syncedAt;
     private long tickedAt;
+    private boolean wasIdle;
     private Optional<String> diskStall = Optional.empty();
     private int transferAttempts;
     private long transferAttemptedAt;
@@ -55,7 +56,11 @@ public final class StallDetector {
      */
     public void tick(long now, boolean nothingToSync) {
         long late = now - tickedAt - heartbeat;
+        if (wasIdle) {
+            syncedAt = Math.max(syncedAt, now - heartbeat); // the leader may have rested since that tick
+        }
         tickedAt = now;
+        wasIdle = nothingToSync;
         if (nothingToSync) {
             synced(now);
         } else if (now - syncedAt > timeout.get().toNanos() + Math.max(0, late)) {

@@ -86,5 +86,8 @@ public interface Observer {
 
         /** The bytes of the commands that are not committed yet. */
         long pendingBytes();
+
+        /** The time from the leader's last tick to its next. */
+        Duration tickInterval();
     }
 }

@@ -11,7 +11,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
 import io.balsa.role.time.Clock;
 import io.balsa.role.time.ElectionTimeout;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -192,7 +192,7 @@ public final class PeerLink {
     }
 
     /** See {@link LinkDelay#latestNanos}. */
-    long latestDelay() {
+    public long latestDelay() {
         return vouch.contact().map(Pulse.Contact::latestDelay).orElseGet(delay::latestNanos);
     }
 
@@ -373,7 +373,7 @@ public final class PeerLink {
     /** Returns the nanoseconds until the silence of the peer has a further consequence. */
     public long untilSilent() {
         if (vouch.holds() || reportedDown) {
-            return Ticker.NEVER;
+            return Pace.NEVER;
         } else if (lastHeard == NEVER) {
             return clock.until(clock.timing().firstWord(), openedAt);
         }

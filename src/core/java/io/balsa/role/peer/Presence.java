@@ -41,10 +41,8 @@ public final class Presence {
 
         boolean hearsPulsesOf(NodeId node);
 
-        /** How many times more shards are awake than a slow node can afford. */
-        int crowding();
-
-        boolean isShortOfCpu();
+        /** Whether the node is short of CPU, or has more shards awake than a slow node can afford. */
+        boolean isStrained();
     }
 
     public Presence(Host host) {

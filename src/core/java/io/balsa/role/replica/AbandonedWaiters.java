@@ -5,7 +5,7 @@ import io.balsa.machine.context.AppliedIndex;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Local;
 import io.balsa.role.state.Node;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -41,7 +41,7 @@ final class AbandonedWaiters {
     }
 
     long untilWork() {
-        return hasWaiters() ? node.clock().until(INTERVAL, searchedAt) : Ticker.NEVER;
+        return hasWaiters() ? node.clock().until(INTERVAL, searchedAt) : Pace.NEVER;
     }
 
     private boolean hasWaiters() {

@@ -5,7 +5,7 @@ import io.balsa.model.DateStamp;
 import io.balsa.model.Payload;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -79,7 +79,7 @@ final class DateStamps {
     /** Returns the nanoseconds until the next stamp. The node wakes the server when a clock has moved. */
     long untilWork() {
         if (!clocks.isNeeded()) {
-            return Ticker.NEVER;
+            return Pace.NEVER;
         }
         return isCurrent() ? node.clock().until(Duration.ofMillis(VALID_FOR / 2), lastAt) : 0;
     }

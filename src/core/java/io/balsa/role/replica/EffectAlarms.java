@@ -4,7 +4,7 @@ import io.balsa.model.EffectReport;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.role.state.Node;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,7 @@ final class EffectAlarms {
                         report -> Math.min(report.timers().dueIn(), Long.MAX_VALUE - OVERDUE_MILLIS) + OVERDUE_MILLIS)
                 .map(TimeUnit.MILLISECONDS::toNanos)
                 .min()
-                .orElse(Ticker.NEVER);
+                .orElse(Pace.NEVER);
     }
 
     private Alarm stuck(EffectReport report, EffectReport.OfReader reader) {

@@ -2,7 +2,7 @@ package io.balsa.role.replica;
 
 import io.balsa.protocol.Hello;
 import io.balsa.role.state.Node;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -56,7 +56,7 @@ final class GreetingNumber {
     /** Returns the nanoseconds until newer figures count. */
     long untilChange() {
         return differsSince.isEmpty()
-                ? Ticker.NEVER
+                ? Pace.NEVER
                 : node.clock()
                         .until(
                                 node.clock().timing().hello().multipliedBy(ROUNDS_FOR_FIGURES),

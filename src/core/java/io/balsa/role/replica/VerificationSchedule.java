@@ -7,7 +7,7 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.role.state.Node;
-import io.balsa.role.time.Ticker;
+import io.balsa.role.time.Pace;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -110,7 +110,7 @@ final class VerificationSchedule {
                         .anyMatch(other -> other.appliedIndex() >= verifyIndex
                                 && other.digests().index() < verifyIndex);
         if (others.isEmpty() || interval.isZero() || !hasChanged) {
-            return Ticker.NEVER;
+            return Pace.NEVER;
         }
         return anyRefilled ? 0 : node.clock().until(pause, verifiedAt);
     }

@@ -65,8 +65,8 @@ public final class Clock {
         this.wallMillis = wallMillis;
         this.random = random;
         this.timing = timing;
-        this.heartbeats = new Ticker(timers, Tick.HEARTBEAT, timing.heartbeat());
-        this.hellos = new Ticker(timers, Tick.HELLO, timing.hello());
+        this.heartbeats = new Ticker(timers, Tick.HEARTBEAT, timing, nanos);
+        this.hellos = new Ticker(timers, Tick.HELLO, timing, nanos);
         this.timeout = ElectionTimeout.forDelay(timing, 0);
     }
 

@@ -55,7 +55,7 @@ public final class LeaderTime {
      */
     public long untilEntry(long expiry, long lastEntry) {
         if (expiry == SessionMachine.NEVER || expiry <= lastEntry) {
-            return Ticker.NEVER;
+            return Pace.NEVER;
         }
         long now = now();
         long silence = Math.min((now - atElection) / PARTS_OF_LEADERSHIP, (expiry - atLastRequest) / 2);

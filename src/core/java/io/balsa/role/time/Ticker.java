@@ -1,81 +1,78 @@
 package io.balsa.role.time;
 
 import io.balsa.InternalApi;
+import io.balsa.config.Settings.Timing;
 import io.balsa.protocol.Local.Tick;
 import io.balsa.protocol.RaftMessage;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/** A periodic timer of a server. In a shard it rests while there is no work. */
+/**
+ * A timer that fires when its {@link Pace} says so. Each tick starts the timer for the next, so ticks cannot queue up
+ * in a mailbox, as those of a periodic timer would on a starved node.
+ */
 @InternalApi
 public final class Ticker {
-
-    /** The time until the next work, if only a message can bring any. */
-    public static final long NEVER = Long.MAX_VALUE;
 
     /** Pekko's scheduler refuses timers of many weeks. */
     private static final long LONGEST_TIMER = Duration.ofDays(1).toNanos();
 
     private final TimerScheduler<RaftMessage> timers;
     private final Tick tick;
-    private final Duration interval;
-    private boolean resting;
-    private int skipped;
+    private final Timing timing;
+    private final LongSupplier nanos;
+    private Optional<Pace> pace = Optional.empty();
 
-    Ticker(TimerScheduler<RaftMessage> timers, Tick tick, Duration interval) {
+    /** @param tick the key and the message of the timer: {@code HEARTBEAT} or {@code HELLO} */
+    public Ticker(TimerScheduler<RaftMessage> timers, Tick tick, Timing timing, LongSupplier nanos) {
         this.timers = timers;
         this.tick = tick;
-        this.interval = interval;
+        this.timing = timing;
+        this.nanos = nanos;
     }
 
-    public void start() {
-        resting = false;
-        timers.startTimerWithFixedDelay(tick, tick, interval);
-    }
-
-    /** Drops the ticks that wait in the mailbox, and begins the interval anew. Call it during a tick. */
-    public void dropQueued() {
-        if (!resting) {
-            start();
-        }
+    public void start(Supplier<Pace.Strain> strain) {
+        Duration interval = tick == Tick.HELLO ? timing.hello() : timing.heartbeat();
+        pace = Optional.of(new Pace(timing, interval, strain, nanos.getAsLong()));
+        arm();
     }
 
     public void stop() {
-        resting = false;
+        pace = Optional.empty();
         timers.cancel(tick);
     }
 
+    /** Call it at the end of each tick; see {@link Pace#done}. */
+    public void done(long untilWork) {
+        pace.orElseThrow().done(nanos.getAsLong(), untilWork);
+        arm();
+    }
+
+    /** See {@link Pace#hasten}. A timer that is stopped stays so. */
+    public void hasten() {
+        if (pace.isPresent() && pace.get().hasten(nanos.getAsLong())) {
+            arm();
+        }
+    }
+
     public boolean isResting() {
-        return resting;
+        return pace.isPresent() && pace.get().isResting();
     }
 
-    /** Returns true for all but one in so many ticks, but for no longer than these nanoseconds in a row. */
-    public boolean skips(int oneIn, long nanos) {
-        skipped = skipped + 1 < oneIn && (skipped + 1) * interval.toNanos() <= nanos ? skipped + 1 : 0;
-        if (skipped > 0) {
-            resume();
-        }
-        return skipped > 0;
+    /** Returns the length of the present interval or rest in nanoseconds; 0 if the timer is stopped. */
+    public long span() {
+        return pace.map(Pace::span).orElse(0L);
     }
 
-    /** Ends a rest. A timer that is stopped stays so. */
-    public void resume() {
-        if (resting) {
-            start();
-        }
-    }
-
-    /** Leaves out the ticks of the next nanoseconds, in which there is no work. Call it at the end of a tick. */
-    public void restFor(long nanos) {
-        if (nanos <= interval.toNanos()) {
-            resume();
-            return;
-        }
-        resting = true;
-        if (nanos == NEVER) {
+    private void arm() {
+        long wait = pace.orElseThrow().untilDue(nanos.getAsLong());
+        if (wait == Pace.NEVER) {
             timers.cancel(tick);
         } else {
-            timers.startSingleTimer(tick, tick, Duration.ofNanos(Math.min(nanos, LONGEST_TIMER)));
+            timers.startSingleTimer(tick, tick, Duration.ofNanos(Math.min(wait, LONGEST_TIMER)));
         }
     }
 }
