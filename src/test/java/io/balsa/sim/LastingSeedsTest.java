@@ -33,7 +33,14 @@ final class LastingSeedsTest {
 
         assertThat(Arrays.stream(LastingFault.values()).map(LastingFault::name))
                 .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
-        assertThat(List.of("coldStarts", "quickFailovers", "installed", "reads", "servedUnderLoad"))
+        assertThat(List.of(
+                        "coldStarts",
+                        "quickFailovers",
+                        "installed",
+                        "reads",
+                        "servedUnderLoad",
+                        "slowedHeartbeats",
+                        "hastenedHeartbeats"))
                 .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
         assertThat(total.get("noneElectable")).isZero();
     }

@@ -11,6 +11,8 @@ import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimNetwork.Transmission;
 import io.balsa.sim.runtime.Violation;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -98,7 +100,9 @@ public final class CheckQuorumChecks implements SimNetwork.Tap {
                 (any, before) ->
                         before == null || before.term != request.term() ? new Leadership(request.term(), now) : before);
         Settings settings = leader.settings();
-        Duration heartbeats = settings.timing().heartbeat().multipliedBy(2);
+        Duration heartbeats = Collections.max(List.of(
+                        settings.timing().heartbeat(), leader.leadership().tickInterval()))
+                .multipliedBy(2);
         leadership.sends(now, heartbeats);
         Duration inForce = leader.inspection().orElseThrow().longestElectionTimeout();
         long earliest = now

@@ -14,6 +14,7 @@
  *   MessageChecks       a power cut would not break what a vote or an acknowledgement promises
  *   ReadChecks          reads are confirmed and new enough (thesis §6.4)
  *   CheckQuorumChecks   a leader hears a majority (thesis §6.2)
+ *   PaceCounts          counts how often heartbeats and pulses have changed their pace
  * At the end of a run:
  *   ClientHistory       no command is applied twice, and reads and writes are linearizable
  *   SessionChecks       no command of an expired session was applied (thesis §6.3)

@@ -4,6 +4,7 @@ import io.balsa.model.NodeId;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.fixture.SimProcessor;
+import io.balsa.sim.load.LeaseReader;
 import io.balsa.sim.network.NetworkConditions;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimRoute;
@@ -24,6 +25,7 @@ final class LastingFaultInjector {
     private final SimNetwork network;
     private final LastingPlan plan;
     private final SplittableRandom random;
+    private Optional<LeaseReader> leaseReader = Optional.empty();
 
     LastingFaultInjector(Cluster cluster, LastingPlan plan) {
         this.cluster = cluster;
@@ -48,11 +50,16 @@ final class LastingFaultInjector {
         if (plan.has(LastingFault.FROZEN)) {
             cluster.pause(victim, FOR_GOOD);
         }
+        if (plan.has(LastingFault.LEASE_READS)) {
+            leaseReader = Optional.of(new LeaseReader("leases", cluster, Duration.ofSeconds(1)));
+            leaseReader.orElseThrow().start();
+        }
     }
 
     /** Ends all faults. A frozen server is killed and started again. */
     void end() {
         cluster.environment().trace().note(() -> "the faults end");
+        leaseReader.ifPresent(LeaseReader::close);
         network.heal();
         network.use(NetworkConditions.RELIABLE);
         cluster.environment().slowDisks(Duration.ZERO);
@@ -65,13 +72,12 @@ final class LastingFaultInjector {
         }
     }
 
-    /**
-     * Under a quota a task costs a quarter, so that heartbeats alone never need more than the processor has: no timeout
-     * helps against that.
-     */
+    /** Under a quota a task costs a quarter, because the processor runs for only a quarter of the time. */
     private void slowProcessors() {
         Duration stop = plan.size(LastingFault.QUOTA);
-        Duration task = plan.size(LastingFault.SLOW_PROCESSORS).dividedBy(stop.isZero() ? 1 : 4);
+        Duration task = plan.size(LastingFault.SLOW_PROCESSORS)
+                .dividedBy(stop.isZero() ? 1 : 4)
+                .plus(plan.size(LastingFault.SATURATED));
         boolean together = random.nextBoolean();
         if (!stop.isZero() || !task.isZero()) {
             for (ClusterServer server : cluster.servers()) {

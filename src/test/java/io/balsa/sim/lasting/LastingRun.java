@@ -9,12 +9,16 @@ import io.balsa.model.AddressPattern;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.checks.ClientHistory;
+import io.balsa.sim.checks.PaceCounts;
 import io.balsa.sim.cluster.AdminClient;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterEnvironment;
+import io.balsa.sim.fixture.ClusterServer;
+import io.balsa.sim.fixture.ShippedTimings;
 import io.balsa.sim.plan.LastingFault;
 import io.balsa.sim.plan.LastingPlan;
 import io.balsa.sim.plan.RunPlan;
@@ -83,6 +87,13 @@ public final class LastingRun {
         Collections.shuffle(row, new Random(environment.random().nextLong()));
         faults = new LastingFaultInjector(cluster, plan);
         progress = new ProgressChecks(cluster, plan, history);
+        environment.network().addTap(new PaceCounts(ShippedTimings.TIMING, this::tickInterval, counts));
+    }
+
+    private Optional<Duration> tickInterval(Sender sender) {
+        ClusterServer server = cluster.server(sender.from());
+        return server.inspection().filter(now -> now.role().equals("Leader")).map(now -> server.leadership()
+                .tickInterval());
     }
 
     /** @throws Violation when a check fails, with the last events of the run */

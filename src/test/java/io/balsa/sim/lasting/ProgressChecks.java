@@ -90,7 +90,7 @@ final class ProgressChecks {
         }
     }
 
-    /** Runs a step of an operator while the leader gets five commands a second, so that followers always lack some. */
+    /** Runs a step of an operator while the leader keeps getting commands, so that followers always lack some. */
     void whileWriting(Runnable step) {
         writeSoon();
         step.run();
@@ -99,7 +99,7 @@ final class ProgressChecks {
 
     private void writeSoon() {
         newestLeader().ifPresent(client::writeWithoutWaiting);
-        nextWrite = Optional.of(runtime.after(Duration.ofMillis(200).toNanos(), this::writeSoon));
+        nextWrite = Optional.of(runtime.after(plan.betweenWrites().toNanos(), this::writeSoon));
     }
 
     /** Runs until a command of this size is committed. */

@@ -18,14 +18,21 @@ import java.util.SplittableRandom;
  * moments of a lease are short. {@code ReadChecks} checks the answers.
  */
 public final class LeaseReader {
-    private static final int LONGEST_PAUSE = 8;
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(8);
 
+    private final Duration longestPause;
     private final Cluster cluster;
     private final SplittableRandom random;
     private final ClientEndpoint client;
     private boolean closing;
 
     public LeaseReader(String name, Cluster cluster) {
+        this(name, cluster, LONGEST_PAUSE);
+    }
+
+    /** Reads less often, so that the reads alone do not overload a slow server. */
+    public LeaseReader(String name, Cluster cluster, Duration longestPause) {
+        this.longestPause = longestPause;
         List<NodeId> servers = cluster.servers().stream().map(ClusterServer::id).toList();
         this.cluster = cluster;
         this.random = cluster.environment().random().split();
@@ -33,7 +40,7 @@ public final class LeaseReader {
     }
 
     public void start() {
-        Duration pause = Duration.ofMillis(1L + random.nextInt(LONGEST_PAUSE));
+        Duration pause = Duration.ofMillis(1L + random.nextInt((int) longestPause.toMillis()));
         cluster.environment().runtime().after(pause.toNanos(), () -> {
             if (!closing) {
                 cluster.servers().stream().filter(this::leads).forEach(this::ask);

@@ -85,7 +85,7 @@ public enum FaultProfile {
 
     /** Whether many of its runs together have all kinds of faults, or all kinds of mistakes. */
     public boolean hasAllFaults() {
-        return this == ALL || this == LOCKS || this == STORE || this == MISTAKES;
+        return this == ALL || this == LOCKS || this == STORE || this == LASTING || this == MISTAKES;
     }
 
     boolean allows(FaultKind fault) {

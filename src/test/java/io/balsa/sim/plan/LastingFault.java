@@ -47,7 +47,11 @@ public enum LastingFault {
     /** Under the other faults the leader must hand over. */
     HAND_OVER,
     /** For twelve seconds clients offer ten times what the cluster can do; see {@code OverloadRun}. */
-    EXCESS_LOAD;
+    EXCESS_LOAD,
+    /** Each task takes so long that heartbeats at the configured rate would need more than the leader's processor. */
+    SATURATED(50, 80),
+    /** A client reads under the leader's lease twice a second, so that heartbeats keep their configured interval. */
+    LEASE_READS;
 
     private final int leastMillis;
     private final int mostMillis;

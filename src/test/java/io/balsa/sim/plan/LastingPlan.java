@@ -11,10 +11,12 @@ import static io.balsa.sim.plan.LastingFault.FROZEN;
 import static io.balsa.sim.plan.LastingFault.GROWTH;
 import static io.balsa.sim.plan.LastingFault.HAND_OVER;
 import static io.balsa.sim.plan.LastingFault.JOINT;
+import static io.balsa.sim.plan.LastingFault.LEASE_READS;
 import static io.balsa.sim.plan.LastingFault.LONG_DELAY;
 import static io.balsa.sim.plan.LastingFault.MUTE;
 import static io.balsa.sim.plan.LastingFault.ONE_SLOW_DISK;
 import static io.balsa.sim.plan.LastingFault.QUOTA;
+import static io.balsa.sim.plan.LastingFault.SATURATED;
 import static io.balsa.sim.plan.LastingFault.SLOW_DISKS;
 import static io.balsa.sim.plan.LastingFault.SLOW_PROCESSORS;
 import static io.balsa.sim.plan.LastingFault.STAR;
@@ -73,6 +75,12 @@ public record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boo
         if (coldStart && Collections.disjoint(kinds, SILENCING) && random.nextInt(3) == 0) {
             faults.add(new Fault(faults.size() + 1, FOUNDING, Duration.ZERO));
         }
+        if (Collections.disjoint(kinds, List.of(SLOW_PROCESSORS, QUOTA, EXCESS_LOAD)) && random.nextInt(3) == 0) {
+            faults.add(new Fault(faults.size() + 1, SATURATED, SATURATED.drawSize(random)));
+        }
+        if (!kinds.contains(EXCESS_LOAD) && random.nextInt(5) == 0) {
+            faults.add(new Fault(faults.size() + 1, LEASE_READS, Duration.ZERO));
+        }
         faults.removeIf(fault -> without.contains(fault.number()));
         return new LastingPlan(five ? 5 : 3, List.copyOf(faults), coldStart, watchedLong, quickAgain);
     }
@@ -126,7 +134,7 @@ public record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boo
         return way.plus(size(QUOTA))
                 .multipliedBy(2)
                 .plus(size(SLOW_DISKS).plus(size(ONE_SLOW_DISK)).multipliedBy(SYNCS_IN_A_ROUND))
-                .plus(size(SLOW_PROCESSORS).multipliedBy(TASKS_IN_A_ROUND));
+                .plus(size(SLOW_PROCESSORS).plus(size(SATURATED)).multipliedBy(TASKS_IN_A_ROUND));
     }
 
     /**
@@ -140,6 +148,11 @@ public record LastingPlan(int voters, List<Fault> faults, boolean coldStart, boo
     /** The limit for an answer. A request may wait for one round before its own, at a follower and at the leader. */
     public Duration answerLimit() {
         return Duration.ofSeconds(1).plus(round().multipliedBy(4));
+    }
+
+    /** Five commands a second, or as many as leave a saturated leader time for the tasks of each. */
+    public Duration betweenWrites() {
+        return longer(Duration.ofMillis(200), size(SATURATED).multipliedBy(TASKS_IN_A_ROUND / 2));
     }
 
     /** How long one leader must last. */

@@ -148,6 +148,14 @@ public final class MinimumCounts {
             Map.entry("repairsByMajority", 25L),
             Map.entry("repairsByRecovery", 15L));
 
+    private static final Map<String, Long> WITH_LASTING_FAULTS = Map.of(
+            "SATURATED", 5L,
+            "LEASE_READS", 5L,
+            "slowedHeartbeats", 1000L,
+            "hastenedHeartbeats", 5L,
+            "quickFailovers", 5L,
+            "servedUnderLoad", 400L);
+
     private MinimumCounts() {}
 
     /**
@@ -163,6 +171,7 @@ public final class MinimumCounts {
                     case LOCKS -> WITH_LOCKS;
                     case STORE -> WITH_STORE;
                     case MISTAKES -> WITH_MISTAKES;
+                    case LASTING -> WITH_LASTING_FAULTS;
                     default -> PER_HUNDRED_SEEDS;
                 });
         for (FaultKind fault : FaultKind.values()) {
@@ -176,7 +185,7 @@ public final class MinimumCounts {
     }
 
     private static long minimumOf(FaultKind fault, FaultProfile profile) {
-        if (profile == FaultProfile.MISTAKES) {
+        if (profile == FaultProfile.MISTAKES || profile == FaultProfile.LASTING) {
             return 0;
         }
         if (profile == FaultProfile.STORE) {

@@ -20,11 +20,13 @@ import io.balsa.shard.ShardHost;
 import io.balsa.shard.ShardMachine;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.disk.SimEngine;
+import io.balsa.sim.fixture.SimProcessor;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.server.ProcessDisk;
 import io.balsa.sim.server.SimEnvironment;
+import io.balsa.sim.server.SimServer;
 import io.balsa.sim.server.SimSettings;
 import io.balsa.sim.server.Tuning;
 import io.balsa.storage.Disk;
@@ -43,6 +45,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -67,7 +70,7 @@ public final class ShardedNode {
     private Optional<Throwable> failure = Optional.empty();
     private Predicate<Object> dropped = message -> false;
     private LocalShards shards;
-    private NodeView view;
+    private LongUnaryOperator processor = LongUnaryOperator.identity();
     private final Map<String, Duration> hangs = new HashMap<>();
     private Duration syncTime = Duration.ZERO;
     private Duration applyTime = Duration.ZERO;
@@ -115,6 +118,13 @@ public final class ShardedNode {
 
     ShardCode code() {
         return code;
+    }
+
+    /** Returns the time between two ticks of its server of a group; empty unless that server leads. */
+    public Optional<Duration> tickInterval(String group) {
+        return inspection(group)
+                .filter(now -> now.role().equals("Leader"))
+                .map(now -> server(group).leadership().tickInterval());
     }
 
     GroupChecks.Server server(String group) {
@@ -193,6 +203,7 @@ public final class ShardedNode {
         failure = Optional.empty();
         SimProcess started = environment.system().boot(id().name(), this::behavior, ref -> host = Optional.of(ref));
         process = Optional.of(started);
+        started.runOn(processor);
         started.onEnd(cause -> {
             failure = cause.or(() -> Optional.of(new IllegalStateException("it has stopped")));
             kill();
@@ -296,13 +307,10 @@ public final class ShardedNode {
         return failure;
     }
 
-    /** Lets the running process find its timers late, so that it counts as short of CPU for 15 seconds or more. */
-    public void reportLateTimers() {
-        for (int timer = 0; timer < 25; timer++) {
-            view.measures()
-                    .timers()
-                    .fired(environment.runtime().nanos(), Duration.ofMillis(50).toNanos());
-        }
+    /** Lets the tasks of this process and of later ones take time on this processor, or none without one. */
+    public void useProcessor(Optional<SimProcessor> slow) {
+        processor = slow.isPresent() ? slow.get()::finish : LongUnaryOperator.identity();
+        process.ifPresent(running -> running.runOn(processor));
     }
 
     /** Returns the layouts in the log of its main group. */
@@ -322,7 +330,6 @@ public final class ShardedNode {
         Runnable delay = () -> environment.runtime().stall(applyTime.toNanos());
         sets.forEach(set -> machines.put(set, code.of(set, histories, delay)));
         shards = new LocalShards(settings, new NodeShards(machines, zone, false));
-        view = new NodeView();
         Environment node = new Environment(
                 settings,
                 disks.open(settings.group()),
@@ -330,12 +337,12 @@ public final class ShardedNode {
                 environment.runtime()::nanos,
                 environment.random().split(),
                 NamedMachines.of(new KeyValueMachine()),
-                view,
+                new NodeView(),
                 server(settings.group()),
                 Trace.NONE,
                 environment::wallMillis,
                 new SimEngine.Provider(SimSettings.TABLE_BYTES));
-        return new GroupServers(node, shards, disks, group -> "raft").behavior();
+        return SimServer.withProcessorCheck(node, new GroupServers(node, shards, disks, group -> "raft").behavior());
     }
 
     private void send(SimProcess sender, NodeId peer, RaftMessage message) {

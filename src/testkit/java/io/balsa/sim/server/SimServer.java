@@ -9,6 +9,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
+import io.balsa.role.admin.ProcessorCheck;
 import io.balsa.role.observer.Observer;
 import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.role.observer.Observer.Leadership;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorInitializationException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * One production server with its disk, which stays, and its processes, which come and go. A subclass decides its
@@ -208,7 +210,7 @@ public abstract class SimServer {
 
     private Behavior<RaftMessage> behavior(Incarnation incarnation, SimProcess process) {
         ProcessDisk files = new ProcessDisk(disk, environment, process);
-        return RaftNode.create(new Environment(
+        Environment node = new Environment(
                 settings(),
                 diskOf(process, files),
                 new SimLinks(environment, process, id, others),
@@ -219,7 +221,19 @@ public abstract class SimServer {
                 new StateObserver(incarnation, files),
                 traceOf(process),
                 this::wallMillis,
-                newEngines()));
+                newEngines());
+        return withProcessorCheck(node, RaftNode.create(node));
+    }
+
+    /** Adds the actor that a node's guardian starts. Without it, a server would not slow down when it lacks CPU. */
+    public static Behavior<RaftMessage> withProcessorCheck(Environment node, Behavior<RaftMessage> server) {
+        return Behaviors.setup(context -> {
+            context.spawn(
+                    ProcessorCheck.create(
+                            node.settings().nodeId(), node.view().measures(), node.nanos(), node.random()),
+                    "processor");
+            return server;
+        });
     }
 
     /** Gives the simulator access to the internal state of one incarnation. */
