@@ -31,7 +31,7 @@ public record Administration(GroupAccess group) {
 
     /** Returns the requests about the replicas of this group alone. */
     public ReplicaAdmin replicas() {
-        return new ReplicaAdmin(group, group.timeout());
+        return new ReplicaAdmin(group, group.timeout(), group.timers());
     }
 
     /**

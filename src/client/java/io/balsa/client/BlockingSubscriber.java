@@ -1,10 +1,12 @@
 package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Calls a subscriber of the program, which may block, with one delivery at a time on a thread for callbacks. */
@@ -12,11 +14,13 @@ final class BlockingSubscriber {
     private static final Log LOG = new Log(Connection.class);
 
     private final Consumer<Delivered> subscriber;
+    private final Executor threads;
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private CompletionStage<Void> last = CompletableFuture.completedFuture(null);
     private volatile boolean ended;
 
-    private BlockingSubscriber(Consumer<Delivered> subscriber) {
+    private BlockingSubscriber(Consumer<Delivered> subscriber, Executor threads) {
+        this.threads = threads;
         this.subscriber = subscriber;
     }
 
@@ -24,8 +28,9 @@ final class BlockingSubscriber {
             long from,
             Consumer<Delivered> subscriber,
             CompletionStage<?> cancelled,
-            Consumer<? super Outcome<Void>> ended) {
-        BlockingSubscriber calls = new BlockingSubscriber(subscriber);
+            Consumer<? super Outcome<Void>> ended,
+            ClientEnvironment environment) {
+        BlockingSubscriber calls = new BlockingSubscriber(subscriber, environment.callbacks());
         return new Subscriber(from, calls::queue, cancelled, outcome -> {
             calls.ended = true;
             ended.accept(outcome);
@@ -33,7 +38,7 @@ final class BlockingSubscriber {
     }
 
     private CompletionStage<Void> queue(Delivered delivered) {
-        last = last.thenRunAsync(() -> OwnThreads.withLoader(loader, () -> call(delivered)), OwnThreads.CALLBACKS);
+        last = last.thenRunAsync(() -> OwnThreads.withLoader(loader, () -> call(delivered)), threads);
         return last;
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.client;
 
-import io.balsa.threads.TimerThread;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -20,6 +20,7 @@ final class CallGathering {
 
     private final Duration longest;
     private final Runnable wakeClient;
+    private final ClientEnvironment environment;
     private final List<CallGathering> followers = new CopyOnWriteArrayList<>();
     private volatile CallGathering followed = this;
     private volatile boolean underWay;
@@ -28,7 +29,8 @@ final class CallGathering {
     /** Since when the client has left the calls in the queue. Only the client uses it. */
     private OptionalLong waitsSince = OptionalLong.empty();
 
-    CallGathering(Duration longest, Runnable wakeClient) {
+    CallGathering(Duration longest, Runnable wakeClient, ClientEnvironment environment) {
+        this.environment = environment;
         this.longest = longest;
         this.wakeClient = wakeClient;
     }
@@ -58,7 +60,7 @@ final class CallGathering {
 
     synchronized void begin() {
         if (!underWay) {
-            limit = TimerThread.after(longest, this::end);
+            limit = environment.after(longest, this::end);
             underWay = true;
         }
     }

@@ -2,9 +2,9 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -49,6 +49,7 @@ final class CallbackThread {
 
     private final long maxBytes;
     private final CallGathering gathering;
+    private final ClientEnvironment environment;
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final Deque<Answer<?>> waiting = new ArrayDeque<>();
     private volatile long waitingBytes;
@@ -182,7 +183,8 @@ final class CallbackThread {
     /**
      * @param maxBytes the size of the waiting answers above which this object {@link #isFull}
      */
-    CallbackThread(long maxBytes, CallGathering gathering) {
+    CallbackThread(long maxBytes, CallGathering gathering, ClientEnvironment environment) {
+        this.environment = environment;
         this.gathering = gathering;
         this.maxBytes = maxBytes;
     }
@@ -192,6 +194,13 @@ final class CallbackThread {
         Answer<T> answer = new Answer<>();
         stage.whenComplete(answer);
         return answer.future;
+    }
+
+    /** Runs an action on this thread, after the callbacks of the answers so far. */
+    void execute(Runnable action) {
+        Answer<Void> due = new Answer<>();
+        Future<?> unused = due.future.thenRun(action);
+        add(due);
     }
 
     /** Submits a command, and returns a stage that this thread completes. */
@@ -266,7 +275,7 @@ final class CallbackThread {
             first = new Turn();
             turn = first;
         }
-        OwnThreads.CALLBACKS.execute(first);
+        environment.callbacks().execute(first);
     }
 
     /**
@@ -291,7 +300,7 @@ final class CallbackThread {
     private void checkLater() {
         if (!checking) {
             checking = true;
-            check = TimerThread.after(CHECK_INTERVAL, this::check);
+            check = environment.after(CHECK_INTERVAL, this::check);
         }
     }
 
@@ -306,9 +315,9 @@ final class CallbackThread {
             blocked++;
             StackTraceElement[] stack = stuck.getStackTrace(); // before the next turn lets it go on
             turn = new Turn();
-            OwnThreads.CALLBACKS.execute(turn);
+            environment.callbacks().execute(turn);
             boolean isLast = blocked == MOST_BLOCKED;
-            OwnThreads.CALLBACKS.execute(() -> warn(stack, isLast));
+            environment.callbacks().execute(() -> warn(stack, isLast));
         }
     }
 

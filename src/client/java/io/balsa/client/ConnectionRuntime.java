@@ -7,8 +7,8 @@ import io.balsa.config.ClientSettings;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.OwnThreads;
-import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,6 +48,7 @@ public final class ConnectionRuntime {
     private final Optional<CallbackThread> callbacks;
 
     private final ShardConnections shards;
+    private final Timers timers;
     private final Connection connection;
     private final Connection direct;
     private final Map<String, PerShard<Connection>> sets = new ConcurrentHashMap<>();
@@ -64,6 +67,8 @@ public final class ConnectionRuntime {
         this.shared = shared;
         this.callbacks = callbacks;
         this.shards = shards;
+        this.timers = new Timers(
+                environment(), lifetime(), callbacks.<Executor>map(thread -> thread::execute).orElse(Runnable::run));
         this.connection = new Connection(this);
         this.direct = callbacks.isEmpty() ? connection : newConnection(shared, Optional.empty());
     }
@@ -84,7 +89,7 @@ public final class ConnectionRuntime {
                         transport,
                         Optional.empty(),
                         Optional.empty(),
-                        new ShardConnections())
+                        new ShardConnections(requestQueue.environment()))
                 .connection;
     }
 
@@ -95,7 +100,7 @@ public final class ConnectionRuntime {
     /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
     public Connection forProgram() {
         requestQueue.outages().logAs(shard().map(group -> "the shard " + group).orElse("the cluster"));
-        CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering());
+        CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering(), environment());
         return newConnection(shared, Optional.of(thread));
     }
 
@@ -112,7 +117,11 @@ public final class ConnectionRuntime {
      * subscriptions. Its requests under way go on.
      */
     public Connection share() {
-        return newConnection(Optional.of(new PendingFutures()), callbacks);
+        PendingFutures own = new PendingFutures();
+        Consumer<String> end = own::close;
+        own.addListener(reason -> futures.removeListener(end));
+        futures.addListener(end);
+        return newConnection(Optional.of(own), callbacks);
     }
 
     /**
@@ -144,19 +153,18 @@ public final class ConnectionRuntime {
                 : callbacks.get().completing(stage);
     }
 
-    /**
-     * Returns a stage for the program that completes after a time, or when the client ends. A request that pauses with
-     * it between two attempts can therefore fail before {@link Connection#close} returns.
-     */
-    public CompletionStage<Void> pause(Duration time) {
-        if (futures.isClosed()) {
-            // A callback that is queued now could run after close has returned.
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<Void> pause = TimerThread.pause(time);
-        Consumer<String> end = reason -> pause.complete(null);
-        futures.addListener(end);
-        return stageForProgram(pause.whenComplete((over, failure) -> futures.removeListener(end)));
+    public ClientEnvironment environment() {
+        return requestQueue.environment();
+    }
+
+    /** Returns the timers that end with this connection. Their actions run where its stages complete. */
+    public Timers timers() {
+        return timers;
+    }
+
+    /** Returns the timers of the client, which go on when a connection from {@link #share} is closed. */
+    Timers timersOfClient() {
+        return new Timers(environment(), futures, Runnable::run);
     }
 
     /** Returns whether the calling thread runs a callback of a stage of this connection. */
@@ -172,13 +180,12 @@ public final class ConnectionRuntime {
                 delivered -> Optional.of(delivered).filter(any -> !isClosed()).ifPresent(subscriber);
         Consumer<Delivered> awaited =
                 callbacks.map(thread -> thread.awaited(whileOpen)).orElse(whileOpen);
-        return sendHarmless(ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended)));
+        return sendHarmless(ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended, environment())));
     }
 
     /** Implements {@link Connection#shards}. */
     CompletionStage<Shards> shards(String set) {
-        return beginForProgram(() -> shards.open(
-                        this, set, System.nanoTime() + connection.timeout().toNanos())
+        return beginForProgram(() -> shards.open(direct.runtime(), set, timers.deadline(connection.timeout()))
                 .thenApply(all -> shared.isEmpty() ? all : all.through(this::withOwnLifetime)));
     }
 
@@ -230,11 +237,11 @@ public final class ConnectionRuntime {
         transport.stop();
         endRequests();
         callbacks.ifPresent(thread -> {
-            long end = System.nanoTime() + CALLBACKS_TIMEOUT.toNanos();
+            long end = timers.deadline(CALLBACKS_TIMEOUT);
             thread.awaitCallbacks(CALLBACKS_TIMEOUT);
             shards.all().forEach(shard -> shard.callbacks
                     .orElseThrow()
-                    .awaitCallbacks(Duration.ofNanos(Math.max(0, end - System.nanoTime()))));
+                    .awaitCallbacks(timers.left(end)));
             OwnThreads.endIdle();
         });
     }
@@ -304,6 +311,11 @@ public final class ConnectionRuntime {
         requestQueue.reportOutage(reason);
     }
 
+    /** Returns the count of the stashed commands for which this client waits, in all of its groups. */
+    public AtomicInteger stashedCommands() {
+        return requestQueue.stashedCommands();
+    }
+
     /** Returns the full addresses of some nodes. */
     public CompletionStage<List<String>> servers() {
         return sendDirect(transport::listServers);
@@ -312,7 +324,7 @@ public final class ConnectionRuntime {
     /** Asks the nodes that the client knows for their status, and those that their answers name. */
     public CompletionStage<Map<String, AdminReply.Status>> survey(Survey.Timeouts timeouts) {
         return servers()
-                .thenCompose(servers -> Survey.take(new ConnectionNodeAdmin(direct)::status, servers, timeouts));
+                .thenCompose(servers -> Survey.take(new ConnectionNodeAdmin(direct)::status, servers, timeouts, direct.runtime().timers));
     }
 
     /** Fails with a {@link RefusedException} unless all nodes know named machines. */

@@ -4,7 +4,6 @@ import io.balsa.InternalApi;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -20,7 +19,7 @@ import java.util.function.Supplier;
  * @param timeout how long to repeat one step, such as looking for a leader
  */
 @InternalApi
-public record GroupAccess(NodeAdmin nodes, Supplier<CompletionStage<Map<String, Status>>> surveyor, Duration timeout)
+public record GroupAccess(NodeAdmin nodes, Supplier<CompletionStage<Map<String, Status>>> surveyor, Duration timeout, Timers timers)
         implements ReplicaAdmin.Members {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -39,16 +38,11 @@ public record GroupAccess(NodeAdmin nodes, Supplier<CompletionStage<Map<String, 
      * the first answer, because the first request may have to open a connection.
      */
     <T> CompletionStage<T> repeat(Supplier<CompletionStage<T>> request, Predicate<T> isGood) {
-        return request.get().thenCompose(first -> repeat(first, request, isGood, System.nanoTime()));
-    }
-
-    private <T> CompletionStage<T> repeat(
-            T answer, Supplier<CompletionStage<T>> request, Predicate<T> isGood, long begin) {
-        return isGood.test(answer) || System.nanoTime() - begin >= timeout.toNanos()
-                ? CompletableFuture.completedFuture(answer)
-                : TimerThread.pause(PAUSE)
-                        .thenCompose(later -> request.get())
-                        .thenCompose(next -> repeat(next, request, isGood, begin));
+        CompletableFuture<Long> deadline = new CompletableFuture<>();
+        return timers.repeat(PAUSE, request, last -> {
+            deadline.complete(timers.deadline(timeout));
+            return last.failure() == null && !isGood.test(last.value()) && !timers.hasPassed(deadline.join());
+        });
     }
 
     @Override

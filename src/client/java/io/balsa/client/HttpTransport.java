@@ -10,13 +10,14 @@ import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.client.tunnel.Failover;
 import io.balsa.client.tunnel.Frame;
-import io.balsa.client.tunnel.TunnelEnvironment;
 import io.balsa.client.tunnel.TunnelSocket;
+import io.balsa.client.tunnel.TunnelSockets;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Log;
 import io.balsa.threads.Waits;
 import java.time.Duration;
@@ -46,7 +47,8 @@ final class HttpTransport implements Transport {
 
     private final HttpClientSettings settings;
     private final RequestQueue requestQueue;
-    private final TunnelEnvironment environment;
+    private final TunnelSockets sockets;
+    private final ClientEnvironment environment;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -69,13 +71,14 @@ final class HttpTransport implements Transport {
     private long ids;
 
     HttpTransport(
-            HttpClientSettings settings, Target target, RequestQueue requestQueue, TunnelEnvironment environment) {
+            HttpClientSettings settings, Target target, RequestQueue requestQueue, TunnelSockets sockets) {
         requestQueue.setTarget(target);
-        this.environment = environment;
+        this.sockets = sockets;
+        this.environment = requestQueue.environment();
         this.requestQueue = requestQueue;
         this.settings = settings;
         this.tunnel =
-                new Failover(settings.forGroup(target.group()), target, events, this::onTunnelChanged, environment);
+                new Failover(settings.forGroup(target.group()), target, events, this::onTunnelChanged, sockets, environment);
         this.endpoints = new Endpoints<>(address -> tunnel);
         endpoints.at(tunnel.address());
         InFlightRequests inFlight = new InFlightRequests(0);
@@ -87,9 +90,9 @@ final class HttpTransport implements Transport {
     }
 
     static Connection open(HttpClientSettings settings, Target target) {
-        RequestQueue requestQueue = new RequestQueue(settings.client(), System::nanoTime);
+        RequestQueue requestQueue = new RequestQueue(settings.client(), ClientEnvironment.REAL);
         return ConnectionRuntime.owning(
-                new HttpTransport(settings, target, requestQueue, TunnelEnvironment.REAL.sharingConnections()),
+                new HttpTransport(settings, target, requestQueue, TunnelSockets.REAL.sharingConnections()),
                 requestQueue);
     }
 
@@ -160,7 +163,7 @@ final class HttpTransport implements Transport {
 
     @Override
     public Transport forShard(Target shard, RequestQueue queue) {
-        return new HttpTransport(settings, shard, queue, environment);
+        return new HttpTransport(settings, shard, queue, sockets);
     }
 
     /** Tries to close the client's session first. If that fails, the cluster removes the session later. */

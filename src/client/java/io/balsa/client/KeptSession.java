@@ -2,22 +2,24 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.InternalApi;
+import io.balsa.client.delivery.Outcome;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
-import io.balsa.threads.OwnThreads;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -40,6 +42,7 @@ public final class KeptSession implements AutoCloseable {
 
     private static final Log LOG = new Log(KeptSession.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Backoff CLOSE_PAUSE = Backoff.ofMillis(50, 200);
     private static final String LATE = "it could not be renewed in time";
 
     private final Connection connection;
@@ -53,30 +56,16 @@ public final class KeptSession implements AutoCloseable {
     private final Consumer<String> onClientClosed = this::end;
 
     /** Futures that complete together with {@link #ended}. */
-    private final Set<Consumer<String>> listeners = new HashSet<>();
+    private final Set<Consumer<String>> listeners = new LinkedHashSet<>();
 
     /** Why the session has ended; empty while it has not. */
     private String reason = "";
 
     private long renewedAt;
 
-    /** The clock and the timers of a session. */
-    @InternalApi
-    public interface Timers {
-        /** Returns monotonic time in nanoseconds. */
-        long nanos();
-
-        /** Runs an action after a time in milliseconds, on any thread. */
-        void after(long millis, Runnable action);
-
-        /** Says that the session has ended, so that its actions need not run. */
-        default void cancelAll() {}
-    }
-
-    private KeptSession(
-            Connection connection, Timers timers, long id, Duration granted, Duration interval, long openedAt) {
+    private KeptSession(Connection connection, long id, Duration granted, Duration interval, long openedAt) {
         this.connection = connection;
-        this.timers = timers;
+        this.timers = new Timers(connection.runtime().environment());
         this.id = id;
         this.lifetime =
                 connection.runtime().requestQueue().settings().certain(granted).toNanos();
@@ -95,23 +84,12 @@ public final class KeptSession implements AutoCloseable {
      *     cluster is too old
      */
     public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive) {
-        return open(cluster, timeToLive, new SessionTimers());
-    }
-
-    /** Opens a session that uses another clock and other timers than those of this machine. */
-    @InternalApi
-    public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive, Timers timers) {
-        return open(cluster, timeToLive, timeToLive, timers);
+        return open(cluster, timeToLive, timeToLive);
     }
 
     /** Opens a session that is renewed after {@code interval}, if that is earlier than usual. */
     @InternalApi
     public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive, Duration interval) {
-        return open(cluster, timeToLive, interval, new SessionTimers());
-    }
-
-    private static CompletionStage<KeptSession> open(
-            ConnectionSource cluster, Duration timeToLive, Duration interval, Timers timers) {
         if (timeToLive.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException("a time to live of " + timeToLive + " is less than a second");
         }
@@ -120,14 +98,14 @@ public final class KeptSession implements AutoCloseable {
                     "a session belongs to the whole cluster: open it there, and call its machine(name)");
         }
         Connection connection = cluster.connection();
-        long openedAt = timers.nanos();
+        long openedAt = connection.runtime().timers().nanos();
         return connection.runtime().beginForProgram(() -> connection
                 .runtime()
                 .direct()
                 .openSession(timeToLive)
                 .thenApply(opened -> {
                     KeptSession session = new KeptSession(
-                            connection, timers, opened.session(), granted(timeToLive, opened), interval, openedAt);
+                            connection, opened.session(), granted(timeToLive, opened), interval, openedAt);
                     connection.runtime().pending().addListener(session.onClientClosed);
                     session.scheduleRenewal();
                     session.scheduleLoss();
@@ -186,7 +164,7 @@ public final class KeptSession implements AutoCloseable {
     public CompletionStage<String> ended() {
         CompletableFuture<String> own = connection.runtime().direct() == connection
                 ? ended
-                : ended.thenApplyAsync(why -> why, OwnThreads.CALLBACKS);
+                : ended.thenApplyAsync(why -> why, connection.runtime().environment().callbacks());
         return own.minimalCompletionStage();
     }
 
@@ -292,7 +270,22 @@ public final class KeptSession implements AutoCloseable {
     /** Ends the session in the cluster after {@link #abandon}, which gives what it held to others. */
     @InternalApi
     public CompletionStage<Long> closeInCluster() {
-        return SessionClosing.begin(connection, id).thenCombine(inShards.closeInCluster(), (own, others) -> own);
+        return closeOwn().thenCombine(inShards.closeInCluster(), (own, others) -> own);
+    }
+
+    /**
+     * Keeps trying for {@code raft.client.timeout}, even while the nodes refuse this client, because other programs
+     * would otherwise wait a whole time to live for what the session holds.
+     */
+    private CompletionStage<Long> closeOwn() {
+        ConnectionRuntime client = connection.runtime();
+        long deadline = timers.deadline(connection.timeout());
+        return client.timersOfClient().<Long>repeat(
+                CLOSE_PAUSE,
+                () -> client.pending().open(answer -> client.transport().closeSession(id, answer), Outcome.Unknown::new),
+                last -> last.failure() instanceof RefusedException refused
+                        && refused.refusal().isOfClient()
+                        && !timers.hasPassed(deadline));
     }
 
     /** Does {@link #closeInCluster()} for several sessions at once. */
@@ -375,7 +368,7 @@ public final class KeptSession implements AutoCloseable {
             told = new ArrayList<>(listeners);
             listeners.clear();
         }
-        timers.cancelAll();
+        timers.close(why);
         connection.runtime().pending().removeListener(onClientClosed);
         ended.complete(why);
         told.forEach(listener -> listener.accept(why));
@@ -386,12 +379,6 @@ public final class KeptSession implements AutoCloseable {
 
     /** Runs an action later, unless the session has ended. */
     void after(long millis, Runnable action) {
-        boolean isOpen;
-        synchronized (this) {
-            isOpen = reason.isEmpty();
-        }
-        if (isOpen) {
-            timers.after(millis, action);
-        }
+        Future<?> unused = timers.after(Duration.ofMillis(millis), action);
     }
 }

@@ -6,7 +6,6 @@ import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -126,18 +125,8 @@ public final class LogSubscription implements AutoCloseable {
         if (replaceStage(fresh)) {
             read();
         }
-        TimerThread.unlessDone(fresh, wait, () -> giveNothing(fresh));
+        connection.runtime().timers().unlessDone(fresh, wait, () -> fresh.complete(List.of()));
         return fresh;
-    }
-
-    /**
-     * Completes a stage with an empty list when its wait is over. It does so on the thread for callbacks, because the
-     * timer's thread must not run the program's code.
-     */
-    private void giveNothing(CompletableFuture<List<LogEntry>> waiting) {
-        CompletableFuture<List<LogEntry>> nothing = new CompletableFuture<>();
-        connection.runtime().stageForProgram(nothing).thenAccept(waiting::complete);
-        nothing.complete(List.of());
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -13,7 +15,7 @@ import java.util.function.Function;
  */
 final class PendingFutures {
     /** The listeners of the open futures and sessions. Each is called with the reason when the client is closed. */
-    private final Set<Consumer<String>> open = ConcurrentHashMap.newKeySet();
+    private final Set<Consumer<String>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** Empty until the client is closed. */
     private volatile String reason = "";
@@ -48,6 +50,10 @@ final class PendingFutures {
         open.remove(listener);
     }
 
+    int size() {
+        return open.size();
+    }
+
     boolean isClosed() {
         return !reason.isEmpty();
     }
@@ -55,6 +61,6 @@ final class PendingFutures {
     /** Fails all open futures, and all later ones. */
     void close(String why) {
         reason = why;
-        open.forEach(listener -> listener.accept(why));
+        List.copyOf(open).forEach(listener -> listener.accept(why));
     }
 }

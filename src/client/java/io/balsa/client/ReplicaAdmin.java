@@ -5,7 +5,6 @@ import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Collection;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -30,6 +28,7 @@ public final class ReplicaAdmin {
 
     private final Members members;
     private final Duration timeout;
+    private final Timers timers;
 
     /** The way to the members. Its stages fail within a bounded time when there is no answer. */
     public interface Members {
@@ -42,7 +41,8 @@ public final class ReplicaAdmin {
     /**
      * @param timeout how long to look for a node that accepts a request
      */
-    public ReplicaAdmin(Members members, Duration timeout) {
+    public ReplicaAdmin(Members members, Duration timeout, Timers timers) {
+        this.timers = timers;
         this.members = members;
         this.timeout = timeout;
     }
@@ -58,21 +58,9 @@ public final class ReplicaAdmin {
      */
     private record Receiver(Function<Collection<Status>, Optional<Status>> among, String silence) {}
 
-    record Deadline(long start, long nanos) {
-        static final Deadline NOW = after(Duration.ZERO);
-
-        static Deadline after(Duration time) {
-            return new Deadline(System.nanoTime(), TimeUnit.NANOSECONDS.convert(time));
-        }
-
-        boolean hasPassed() {
-            return System.nanoTime() - start >= nanos;
-        }
-    }
-
     /** See {@link Admin#verify}. */
     public CompletionStage<Verification> verify(Duration wait) {
-        return verify(Deadline.after(wait));
+        return verify(timers.deadline(wait));
     }
 
     /**
@@ -80,13 +68,13 @@ public final class ReplicaAdmin {
      * state for an earlier comparison. It is also repeated after an election, because the new leader may have removed
      * the old leader's entry.
      */
-    private CompletionStage<Verification> verify(Deadline end) {
+    private CompletionStage<Verification> verify(long end) {
         return toLeader(AdminQuestion.Plain.VERIFY, end).thenCompose(accepted -> {
             Predicate<Collection<Status>> complete = answers ->
                     !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
             return afterAcceptance(
                     poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
-                            .thenCompose(answers -> complete.test(answers) || end.hasPassed()
+                            .thenCompose(answers -> complete.test(answers) || timers.hasPassed(end)
                                     ? repeatedIfBusy(meaningful(Verification.of(answers, accepted.index())), end)
                                     : verify(end)));
         });
@@ -96,9 +84,9 @@ public final class ReplicaAdmin {
      * Repeats a comparison that has left out a machine, because a machine may give no digest while its snapshot is
      * being written.
      */
-    private CompletionStage<Verification> repeatedIfBusy(Verification result, Deadline end) {
-        return result.isWorthRepeating() && !end.hasPassed()
-                ? TimerThread.pause(PAUSE).thenCompose(later -> verify(end))
+    private CompletionStage<Verification> repeatedIfBusy(Verification result, long end) {
+        return result.isWorthRepeating() && !timers.hasPassed(end)
+                ? timers.pause(PAUSE).thenCompose(later -> verify(end))
                 : CompletableFuture.completedFuture(result);
     }
 
@@ -117,9 +105,9 @@ public final class ReplicaAdmin {
 
     /** See {@link Admin#refill}. */
     public CompletionStage<Long> refill(String id, Duration wait) {
-        Deadline end = Deadline.after(wait);
+        long end = timers.deadline(wait);
         Receiver member = new Receiver(answers -> member(answers, id), id + " does not answer");
-        return send(member, AdminQuestion.Plain.REFILL, Deadline.after(timeout), Deadline.NOW)
+        return send(member, AdminQuestion.Plain.REFILL, timers.deadline(timeout), timers.nanos())
                 .thenCompose(accepted -> awaitRefill(id, accepted.index(), end));
     }
 
@@ -127,7 +115,7 @@ public final class ReplicaAdmin {
      * Waits until the member has applied the leader's snapshot. The end of its refill is not enough: that comes when
      * the snapshot is on disk, and the machine reads the snapshot afterwards.
      */
-    private CompletionStage<Long> awaitRefill(String id, long before, Deadline end) {
+    private CompletionStage<Long> awaitRefill(String id, long before, long end) {
         Function<Collection<Status>, Optional<Status>> ended = answers -> status(answers, id)
                 .filter(status -> !status.replica().map(Replica::refilling).orElse(true))
                 .filter(status -> status.applied() > before || hasGivenUp(status, before));
@@ -147,8 +135,8 @@ public final class ReplicaAdmin {
 
     /** See {@link Admin#skip}. */
     public CompletionStage<Long> skip(long index, Duration wait) {
-        Deadline end = Deadline.after(wait);
-        return toLeader(new AdminQuestion.Skip(index), Deadline.NOW).thenCompose(accepted -> poll(
+        long end = timers.deadline(wait);
+        return toLeader(new AdminQuestion.Skip(index), timers.nanos()).thenCompose(accepted -> poll(
                         answers -> notSkipped(index, answers).isEmpty(), end)
                 .thenApply(answers -> {
                     notSkipped(index, answers).ifPresent(why -> {
@@ -182,11 +170,11 @@ public final class ReplicaAdmin {
                 .toList();
     }
 
-    private CompletionStage<Accepted> toLeader(AdminQuestion request, Deadline ready) {
+    private CompletionStage<Accepted> toLeader(AdminQuestion request, long ready) {
         Receiver leader = new Receiver(
                 answers -> ClusterStatus.of(answers).leader().flatMap(id -> status(answers, id)),
                 "no leader answers; start a majority of the voters");
-        return send(leader, request, Deadline.after(timeout), ready);
+        return send(leader, request, timers.deadline(timeout), ready);
     }
 
     /**
@@ -195,14 +183,14 @@ public final class ReplicaAdmin {
      * @param ready a second deadline. Until then the request is repeated even after {@code end}, as long as the
      *     receiver answers
      */
-    private CompletionStage<Accepted> send(Receiver receiver, AdminQuestion request, Deadline end, Deadline ready) {
+    private CompletionStage<Accepted> send(Receiver receiver, AdminQuestion request, long end, long ready) {
         BiFunction<Boolean, String, CompletionStage<Accepted>> again = (late, reason) -> late
                 ? CompletableFuture.failedFuture(new UnavailableException(reason))
-                : TimerThread.pause(PAUSE).thenCompose(later -> send(receiver, request, end, ready));
+                : timers.pause(PAUSE).thenCompose(later -> send(receiver, request, end, ready));
         return members.survey().thenCompose(answers -> {
             Optional<Status> found = receiver.among().apply(answers);
             if (found.isEmpty()) {
-                return again.apply(end.hasPassed(), receiver.silence());
+                return again.apply(timers.hasPassed(end), receiver.silence());
             }
             Status node = found.get();
             return ask(node, answers, request).thenCompose(answer -> {
@@ -210,7 +198,7 @@ public final class ReplicaAdmin {
                     return CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()));
                 }
                 CompletionStage<Accepted> next =
-                        again.apply(end.hasPassed() && ready.hasPassed(), passingReason(node, answer));
+                        again.apply(timers.hasPassed(end) && timers.hasPassed(ready), passingReason(node, answer));
                 // The refusal is not certain: a node of an earlier release may have passed the request on twice, and
                 // the leader may have accepted the other copy.
                 return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? unknownIfUnavailable(next) : next;
@@ -239,11 +227,9 @@ public final class ReplicaAdmin {
     }
 
     /** Returns the first answers that meet the condition, or the last ones before the deadline. */
-    private CompletionStage<Collection<Status>> poll(Predicate<Collection<Status>> done, Deadline end) {
-        return afterAcceptance(members.survey())
-                .thenCompose(answers -> done.test(answers) || end.hasPassed()
-                        ? CompletableFuture.completedFuture(answers)
-                        : TimerThread.pause(PAUSE).thenCompose(later -> poll(done, end)));
+    private CompletionStage<Collection<Status>> poll(Predicate<Collection<Status>> done, long end) {
+        return afterAcceptance(timers.repeat(
+                PAUSE, members::survey, last -> last.failure() == null && !done.test(last.value()) && !timers.hasPassed(end)));
     }
 
     private static Optional<Status> member(Collection<Status> answers, String id) {

@@ -14,13 +14,14 @@ import io.balsa.config.ClientSettings;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.Urgency;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -35,30 +36,30 @@ public final class RequestQueue {
     private static final String IN_ORDER = "the client is closed";
 
     private final ClientSettings settings;
-    private final LongSupplier nanos;
+    private final ClientEnvironment environment;
     private final long timeout;
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicReference<Call> newest = new AtomicReference<>();
-    private final CallGathering gathering = new CallGathering(CallGathering.LONGEST, this::wakeIfNeeded);
+    private final CallGathering gathering;
     private final Outages outages = new Outages();
+    private volatile AtomicInteger stashedCommands = new AtomicInteger();
     private volatile Target target = new Target("", "");
     private volatile Runnable waker = () -> {};
     private volatile Supplier<String> closedReason = () -> IN_ORDER;
     private volatile boolean closingInOrder;
 
-    /**
-     * @param nanos the client's clock: monotonic time in nanoseconds
-     */
-    public RequestQueue(ClientSettings settings, LongSupplier nanos) {
+    public RequestQueue(ClientSettings settings, ClientEnvironment environment) {
         this.settings = settings;
-        this.nanos = nanos;
+        this.environment = environment;
+        this.gathering = new CallGathering(CallGathering.LONGEST, this::wakeIfNeeded, environment);
         this.timeout = settings.timeout().toNanos();
     }
 
     /** Returns the queue for the client of a shard. It ends with this client, and so for the same reason. */
     RequestQueue forShard(Target shard, ClientSettings ofShard) {
-        RequestQueue child = new RequestQueue(ofShard, nanos);
+        RequestQueue child = new RequestQueue(ofShard, environment);
         child.target = shard;
+        child.stashedCommands = stashedCommands;
         child.closedReason = this::closedReason;
         child.gathering.follow(gathering);
         return child;
@@ -155,7 +156,7 @@ public final class RequestQueue {
         }
         Duration longest = Request.Query.LONGEST_WAIT;
         Duration limited = wait.compareTo(longest) < 0 ? wait : longest;
-        long waitsUntil = nanos.getAsLong() + (limited.isNegative() ? 0 : limited.toNanos());
+        long waitsUntil = environment.nanos() + (limited.isNegative() ? 0 : limited.toNanos());
         return Optional.of(new QueryAwaitingChange(waitsUntil, settings.timeout(), query, consistency, outcome -> {
             release(cost);
             answer.accept(outcome);
@@ -167,8 +168,12 @@ public final class RequestQueue {
         return settings;
     }
 
+    ClientEnvironment environment() {
+        return environment;
+    }
+
     public long deadline() {
-        return nanos.getAsLong() + timeout;
+        return environment.nanos() + timeout;
     }
 
     /**
@@ -187,7 +192,11 @@ public final class RequestQueue {
     }
 
     void reportOutage(String reason) {
-        outages.report(nanos.getAsLong(), () -> reason);
+        outages.report(environment.nanos(), () -> reason);
+    }
+
+    AtomicInteger stashedCommands() {
+        return stashedCommands;
     }
 
     Outages outages() {

@@ -26,7 +26,7 @@ final class SessionCommands {
 
     private final KeptSession session;
     private final Transport transport;
-    private final KeptSession.Timers timers;
+    private final Timers timers;
 
     /** Commands without a final answer, by sequence. */
     private final TreeMap<Long, Sent> open = new TreeMap<>();
@@ -48,7 +48,7 @@ final class SessionCommands {
      */
     private record Sent(byte[] command, CompletableFuture<Applied> future, boolean insists) {}
 
-    SessionCommands(KeptSession session, Transport transport, KeptSession.Timers timers) {
+    SessionCommands(KeptSession session, Transport transport, Timers timers) {
         this.session = session;
         this.transport = transport;
         this.timers = timers;

@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import io.balsa.InternalApi;
 import io.balsa.client.AdminFailure.Kind;
-import io.balsa.client.ReplicaAdmin.Deadline;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
@@ -12,7 +11,6 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.protocol.reply.AdminReply.ShardList;
 import io.balsa.protocol.reply.ShardStatus;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -107,28 +105,29 @@ public record ShardAdmin(GroupAccess main) {
         return plan(question)
                 .thenCompose(plan -> question.dryRun() || wait.isZero()
                         ? CompletableFuture.completedFuture(plan)
-                        : awaitMoves(question, Deadline.after(wait)));
+                        : awaitMoves(question, main.timers().deadline(wait)));
     }
 
-    private CompletionStage<ShardList> awaitMoves(MoveShards question, Deadline end) {
-        return progress(question)
-                .<CompletionStage<ShardList>>handle((now, failure) -> {
+    private CompletionStage<ShardList> awaitMoves(MoveShards question, long end) {
+        Timers timers = main.timers();
+        return timers.repeat(
+                        Duration.ZERO,
+                        () -> progress(question),
+                        last -> (last.failure() == null ? !isDone(last.value()) : AdminFailure.isSilence(last.failure()))
+                                && !timers.hasPassed(end))
+                .handle((now, failure) -> {
                     Throwable cause = Waits.causeOf(failure);
                     if (failure == null && isDone(now)) {
-                        return CompletableFuture.completedFuture(now);
-                    } else if (failure != null && !AdminFailure.isSilence(cause)) {
-                        throw unknown(cause.getMessage());
-                    } else if (end.hasPassed()) {
-                        throw unknown("the moves have not ended in time, and go on");
+                        return now;
                     }
-                    return awaitMoves(question, end);
-                })
-                .thenCompose(next -> next);
+                    boolean isLate = failure == null || (AdminFailure.isSilence(cause) && timers.hasPassed(end));
+                    throw unknown(isLate ? "the moves have not ended in time, and go on" : cause.getMessage());
+                });
     }
 
     /** Returns the leader's list after a pause. Fails if the plan cannot be completed without an operator. */
     public CompletionStage<ShardList> progress(MoveShards question) {
-        return TimerThread.pause(INTERVAL)
+        return main.timers().pause(INTERVAL)
                 .thenCompose(later -> main.awaitLeader())
                 .thenCompose(answers -> answers.isLed()
                         ? new ShardVisitor(main, answers).list()

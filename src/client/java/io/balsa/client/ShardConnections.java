@@ -5,7 +5,7 @@ import io.balsa.config.ClientSettings;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.threads.TimerThread;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,7 +29,11 @@ final class ShardConnections {
     private final Map<Outages, String> clients = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isChecking = new AtomicBoolean();
-    private volatile long checkedAt = System.nanoTime();
+    private volatile long checkedAt;
+
+    ShardConnections(ClientEnvironment environment) {
+        this.checkedAt = environment.nanos();
+    }
 
     /**
      * Takes the count from the log of a node and never from settings, so that all clients agree on a key's shard.
@@ -41,24 +45,27 @@ final class ShardConnections {
         if (sets.containsKey(name)) {
             return CompletableFuture.completedFuture(sets.get(name));
         }
-        return parent.survey(BRIEFLY).thenCompose(answers -> {
-            if (isRemoved(name, answers.values())) {
-                throw new RefusedException(Refusal.SET_REMOVED, removal(name));
+        return parent.timers().repeat(
+                PAUSE,
+                () -> parent.survey(BRIEFLY).thenApply(answers -> find(parent, name, answers.values())),
+                last -> last.failure() instanceof UnavailableException unavailable
+                        && unavailable.lacksSet()
+                        && !parent.timers().hasPassed(deadline));
+    }
+
+    private Shards find(ConnectionRuntime parent, String name, Collection<AdminReply.Status> answers) {
+        if (isRemoved(name, answers)) {
+            throw new RefusedException(Refusal.SET_REMOVED, removal(name));
+        }
+        AdminReply.Status newest = Survey.newest(answers);
+        for (ShardSet set : newest.shards()) {
+            if (set.name().equals(name)) {
+                return sets.computeIfAbsent(name, first -> connect(parent, newest.cluster(), set));
             }
-            AdminReply.Status newest = Survey.newest(answers.values());
-            for (ShardSet set : newest.shards()) {
-                if (set.name().equals(name)) {
-                    return CompletableFuture.completedFuture(
-                            sets.computeIfAbsent(name, first -> connect(parent, newest.cluster(), set)));
-                }
-            }
-            UnavailableException missing = UnavailableException.noSuchSet(name);
-            parent.reportOutage(missing.getMessage());
-            if (System.nanoTime() - deadline >= 0) {
-                throw missing;
-            }
-            return TimerThread.pause(PAUSE).thenCompose(later -> open(parent, name, deadline));
-        });
+        }
+        UnavailableException missing = UnavailableException.noSuchSet(name);
+        parent.reportOutage(missing.getMessage());
+        throw missing;
     }
 
     /**
@@ -68,11 +75,11 @@ final class ShardConnections {
     void endIfRemoved(ConnectionRuntime parent, String set, Outages ofShard) {
         clients.put(ofShard, set);
         ofShard.checkRemovalWith(() -> {
-            if (System.nanoTime() - checkedAt >= BETWEEN_CHECKS && !isChecking.getAndSet(true)) {
+            if (parent.timers().nanos() - checkedAt >= BETWEEN_CHECKS && !isChecking.getAndSet(true)) {
                 parent.survey(BRIEFLY)
                         .thenAccept(answers -> endRemoved(answers.values()))
                         .whenComplete((done, silence) -> {
-                            checkedAt = System.nanoTime();
+                            checkedAt = parent.timers().nanos();
                             isChecking.set(false);
                         });
             }

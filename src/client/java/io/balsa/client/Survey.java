@@ -3,13 +3,14 @@ package io.balsa.client;
 import io.balsa.InternalApi;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,12 +52,12 @@ public final class Survey {
      *     more than a timeout
      */
     public static CompletionStage<Map<String, Status>> take(
-            Function<String, CompletionStage<Status>> ask, Collection<String> addresses, Timeouts timeout) {
+            Function<String, CompletionStage<Status>> ask, Collection<String> addresses, Timeouts timeout, Timers timers) {
         Survey survey = new Survey(ask);
         return survey.anyOf(addresses)
-                .thenCompose(first -> settled(survey.all(), timeout.all()))
-                .thenCompose(firstRound -> settled(survey.named(Survey::isHeard), timeout.heard()))
-                .thenApply(done -> Map.copyOf(survey.answers));
+                .thenCompose(first -> settled(survey.all(), timeout.all(), timers))
+                .thenCompose(firstRound -> settled(survey.named(Survey::isHeard), timeout.heard(), timers))
+                .thenApply(done -> Collections.unmodifiableMap(new TreeMap<>(survey.answers)));
     }
 
     /** Returns the status with the newest term. Prefers the leader's, then one that names the leader. */
@@ -120,11 +121,11 @@ public final class Survey {
     }
 
     /** Completes when all of these have answered or failed, or after the limit. */
-    private static CompletableFuture<Void> settled(Collection<CompletableFuture<Void>> questions, Duration limit) {
+    private static CompletableFuture<Void> settled(Collection<CompletableFuture<Void>> questions, Duration limit, Timers timers) {
         CompletableFuture<?>[] all = questions.stream()
                 .map(answer -> answer.exceptionally(silent -> null))
                 .toArray(CompletableFuture<?>[]::new);
-        return TimerThread.completeAfter(CompletableFuture.allOf(all), null, limit);
+        return timers.completeAfter(CompletableFuture.allOf(all), null, limit);
     }
 
     private CompletableFuture<Void> asking(String address) {

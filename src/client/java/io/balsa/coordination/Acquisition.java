@@ -3,11 +3,11 @@ package io.balsa.coordination;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.SessionLostException;
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockReply;
 import io.balsa.threads.Backoff;
-import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +46,7 @@ final class Acquisition {
     private static final Backoff AFTER_FAILURE = Backoff.ofMillis(100, 1600);
 
     private final Context context;
+    private final Timers timers;
     private final Wanted wanted;
     private final Patience patience;
     private final long end;
@@ -71,9 +72,10 @@ final class Acquisition {
 
     private Acquisition(Context context, Wanted wanted, Patience patience, Duration wait) {
         this.context = context;
+        this.timers = context.timers();
         this.wanted = wanted;
         this.patience = patience;
-        this.end = System.nanoTime() + wait.toNanos();
+        this.end = timers.deadline(wait);
     }
 
     /** Waits in the queue for a time. A negative time counts as none, and a huge one as {@link #FOREVER}. */
@@ -94,11 +96,12 @@ final class Acquisition {
 
     private Operation.Begun<Optional<Held>> begin(Duration wait, Duration limit) {
         if (wait.compareTo(limit) < 0) {
-            TimerThread.unlessDone(result, wait, this::endIfTaken);
+            timers.unlessDone(result, wait, this::endIfTaken);
         }
-        TimerThread.unlessDone(result, limit, this::giveUp);
+        timers.unlessDone(result, limit, this::giveUp);
         Future<?> unused = result.whenComplete((held, failure) -> cleanUp(failure == null ? held : Optional.empty()));
         openSession();
+        timers.atEnd(result, this::fail);
         return new Operation.Begun<>(result, this::revoke);
     }
 
@@ -140,7 +143,7 @@ final class Acquisition {
 
     private synchronized void after(Duration time, Runnable action) {
         if (!result.isDone()) {
-            pause = TimerThread.after(time, action);
+            pause = timers.after(time, action);
         }
     }
 
@@ -150,7 +153,7 @@ final class Acquisition {
      */
     private synchronized void afterFailure(Runnable action) {
         failures = Math.min(failures + 1, Short.MAX_VALUE);
-        after(min(AFTER_FAILURE.after(failures), max(PAUSE, left().dividedBy(4))), action);
+        after(min(AFTER_FAILURE.after(failures, timers.nanos()), max(PAUSE, left().dividedBy(4))), action);
     }
 
     private synchronized void forgetFailures() {
@@ -195,7 +198,7 @@ final class Acquisition {
     }
 
     private Duration left() {
-        return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
+        return timers.left(end);
     }
 
     /** The part of the acquisition that uses one session. */
@@ -220,7 +223,7 @@ final class Acquisition {
                         failure == null
                                 ? reply.status() != LockReply.Status.TAKEN
                                 : !Operation.isClientRefused(failure));
-                onAnswer(reply, failure, System.nanoTime());
+                onAnswer(reply, failure, timers.nanos());
             });
         }
 
@@ -311,7 +314,7 @@ final class Acquisition {
         }
 
         private void askSoon(long askedAt) {
-            Duration rest = PAUSE.minusNanos(System.nanoTime() - askedAt);
+            Duration rest = PAUSE.minusNanos(timers.nanos() - askedAt);
             if (rest.isNegative()) {
                 askForGrant();
             } else {
@@ -330,7 +333,7 @@ final class Acquisition {
             Duration wait = taken ? left() : max(left().minus(LAST_ANSWER), Duration.ZERO);
             Duration longest = min(context.session().timeToLive().dividedBy(3), LONGEST_QUERY);
             LockQuery query = new LockQuery.Await(wanted.name(), claim.session().id(), claim.owner());
-            long askedAt = System.nanoTime();
+            long askedAt = timers.nanos();
             CompletionStage<LockReply> answer = claim.session()
                     .machine(Context.LOCKS)
                     .await(query.encode(), min(wait, longest))

@@ -2,12 +2,10 @@ package io.balsa.coordination;
 
 import io.balsa.InternalApi;
 import io.balsa.client.ConnectionSource;
-import io.balsa.threads.OwnThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /**
  * The locks on which Pekko's leases are built. They share one session. Their stages complete on Balsa's own threads,
@@ -15,9 +13,6 @@ import java.util.concurrent.Executor;
  */
 @InternalApi
 public final class AsyncLocks {
-    /** Threads for callbacks of programs, which may block. */
-    public static final Executor CALLBACKS = OwnThreads.CALLBACKS;
-
     private final Context context;
 
     /**

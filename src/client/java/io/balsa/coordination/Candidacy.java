@@ -4,11 +4,11 @@ import io.balsa.InternalApi;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
@@ -77,7 +77,7 @@ public final class Candidacy implements AutoCloseable {
     /** Asynchronous version of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
         CompletionStage<?> unused = leave();
-        return context.stageForProgram(TimerThread.completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
+        return context.stageForProgram(context.timers().completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
     }
 
     /** Completes with the cause if this candidacy ends because its set was removed. Its callbacks must not block. */
@@ -135,7 +135,9 @@ public final class Candidacy implements AutoCloseable {
 
     private void takePart() {
         try {
-            Thread.sleep(campaign().toMillis());
+            CountDownLatch over = new CountDownLatch(1);
+            context.timers().resume(campaign(), over::countDown);
+            over.await();
         } catch (InterruptedException interrupted) {
             // The loop ends when this program has left the election.
         }
@@ -153,7 +155,7 @@ public final class Candidacy implements AutoCloseable {
             pause = failures == 0 ? Duration.ZERO : PAUSE.multipliedBy(1L << (failures - 1));
         } catch (UnavailableException later) {
             outages = Math.min(outages + 1, MOST_DOUBLINGS);
-            pause = WHILE_UNAVAILABLE.after(outages);
+            pause = WHILE_UNAVAILABLE.after(outages, context.timers().nanos());
         } catch (RuntimeException failure) {
             onFailure(failure);
             pause = FAILURE_PAUSE;

@@ -5,14 +5,17 @@ import io.balsa.client.Deferred;
 import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.client.PerShard;
+import io.balsa.client.Timers;
 import io.balsa.lock.LockProtocol;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,9 +31,9 @@ final class Context {
     private final boolean isOfSet;
     private final Deferred<PerShard<Group>> groups;
     private final CurrentSession session;
-    private final Listeners listeners = new Listeners();
+    private final Listeners listeners;
     private final AtomicLong owners = new AtomicLong();
-    private final Set<Activity> activities = ConcurrentHashMap.newKeySet();
+    private final Set<Activity> activities = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile boolean closing;
 
     /** Something that goes on in the background until it is closed: a candidacy, a watch, or a registration. */
@@ -50,6 +53,7 @@ final class Context {
     Context(Connection connection, Optional<String> set, Duration timeToLive, Duration renewalInterval) {
         Connection direct = connection.runtime().direct();
         this.ofProgram = connection;
+        this.listeners = new Listeners(environment().callbacks());
         this.isOfSet = set.isPresent();
         this.groups =
                 Deferred.perShard(direct, set, group -> new Group(group, group.machine(KEYS), group.machine(LOCKS)));
@@ -82,6 +86,15 @@ final class Context {
     /** Returns the client that gives stages to the program. */
     Connection ofProgram() {
         return ofProgram;
+    }
+
+    ClientEnvironment environment() {
+        return ofProgram.runtime().environment();
+    }
+
+    /** Returns the timers of {@link #connection}. Their actions must not run code of the program. */
+    Timers timers() {
+        return connection().runtime().timers();
     }
 
     /** Returns a stage for the program. */

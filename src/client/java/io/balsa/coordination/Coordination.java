@@ -4,16 +4,20 @@ import io.balsa.InternalApi;
 import io.balsa.client.Connection;
 import io.balsa.client.ConnectionSource;
 import io.balsa.client.KeptSession;
+import io.balsa.client.Timers;
 import io.balsa.model.ShardSet;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -172,11 +176,7 @@ public final class Coordination implements AutoCloseable {
     @Override
     public void close() {
         if (closing.compareAndSet(false, true)) {
-            try {
-                end();
-            } finally {
-                closed.complete(null);
-            }
+            end((stage, limit) -> CompletableFuture.completedFuture(Waits.uninterruptibly(stage, limit))).join();
             if (context.connection().isClosed()) {
                 OwnThreads.endIdle(); // otherwise the client does it when it is closed
             }
@@ -185,20 +185,34 @@ public final class Coordination implements AutoCloseable {
         }
     }
 
-    private void end() {
-        long begin = System.nanoTime();
-        Waits.uninterruptibly(context.endActivities(), LISTENERS_TIMEOUT);
-        List<KeptSession> last = context.session().abandon(KeptSession.CLOSED);
-        Duration left = LISTENERS_TIMEOUT.minusNanos(System.nanoTime() - begin);
-        if (!Waits.uninterruptibly(
-                context.listeners().returned(), left.compareTo(SHORTEST_WAIT) < 0 ? SHORTEST_WAIT : left)) {
-            context.listeners().interruptAll();
-        }
-        Waits.uninterruptibly(KeptSession.closeInCluster(last), CLUSTER_TIMEOUT);
+    /** @param wait waits for a stage within a limit, and tells whether it has completed */
+    private CompletableFuture<?> end(BiFunction<CompletableFuture<?>, Duration, CompletableFuture<Boolean>> wait) {
+        long deadline = context.timers().deadline(LISTENERS_TIMEOUT);
+        return wait.apply(context.endActivities(), LISTENERS_TIMEOUT)
+                .thenCompose(ended -> {
+                    List<KeptSession> last = context.session().abandon(KeptSession.CLOSED);
+                    Duration left = Collections.max(List.of(context.timers().left(deadline), SHORTEST_WAIT));
+                    return wait.apply(context.listeners().returned(), left).thenCompose(haveReturned -> {
+                        if (!haveReturned) {
+                            context.listeners().interruptAll();
+                        }
+                        return wait.apply(KeptSession.closeInCluster(last), CLUSTER_TIMEOUT);
+                    });
+                })
+                .whenComplete((confirmed, failure) -> closed.complete(null));
     }
 
     /** Asynchronous version of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
-        return context.stageForProgram(CompletableFuture.runAsync(this::close, OwnThreads.CALLBACKS));
+        if (closing.compareAndSet(false, true)) {
+            Timers own = new Timers(context.environment()); // listeners have their time even if the client is closed
+            context.environment().callbacks().execute(() -> {
+                Future<?> unused =
+                        end((stage, limit) -> own.completeAfter(stage.handle((done, failure) -> true), false, limit));
+            });
+        }
+        CompletableFuture<Void> result = closed.copy();
+        context.timers().atEnd(result, reason -> result.complete(null));
+        return context.stageForProgram(result);
     }
 }

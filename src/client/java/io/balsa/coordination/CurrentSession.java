@@ -7,7 +7,7 @@ import io.balsa.client.UnavailableException;
 import io.balsa.threads.Log;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ final class CurrentSession {
     private final Duration renewalInterval;
     private final Listeners listeners;
     private final List<Consumer<String>> onLost = new CopyOnWriteArrayList<>();
-    private final Map<Connection, CompletableFuture<KeptSession>> current = new HashMap<>();
+    private final Map<Connection, CompletableFuture<KeptSession>> current = new LinkedHashMap<>();
     private volatile boolean closed;
     private volatile boolean logsLoss = true;
 

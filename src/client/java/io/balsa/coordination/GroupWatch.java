@@ -1,6 +1,7 @@
 package io.balsa.coordination;
 
 import io.balsa.Applied;
+import io.balsa.client.Timers;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.threads.Backoff;
@@ -195,7 +196,8 @@ final class GroupWatch {
     }
 
     private void nextAfterPause() {
-        watch.pause(this, PAUSE.after(failures));
+        Timers timers = keys.context().timers();
+        timers.resume(PAUSE.after(failures, timers.nanos()), this::next);
     }
 
     private void report(String key, Optional<String> value, long index) {

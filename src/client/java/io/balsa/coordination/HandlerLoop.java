@@ -1,9 +1,9 @@
 package io.balsa.coordination;
 
+import io.balsa.client.Timers;
 import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
@@ -31,6 +31,7 @@ final class HandlerLoop<E> {
 
     private final ReaderInstance<E> instance;
     private final EventReader.Handler<E> handler;
+    private final Timers timers;
     private final Thread thread;
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -57,6 +58,7 @@ final class HandlerLoop<E> {
             Optional<Callable<String>> stored,
             EventReader.Handler<E> handler) {
         this.handler = Objects.requireNonNull(handler, "handler");
+        this.timers = machine.connection().runtime().direct().runtime().timers();
         this.thread = new Thread(this::run, "reader " + reader);
         this.instance = new ReaderInstance<>(
                 machine, reader, type, stored.map(this::startOf).orElse(ReaderInstance.Start.CONFIRMED), LOG);
@@ -64,7 +66,7 @@ final class HandlerLoop<E> {
 
     private ReaderInstance.Start startOf(Callable<String> stored) {
         Executor blocking =
-                task -> OwnThreads.CALLBACKS.execute(() -> OwnThreads.withLoader(thread.getContextClassLoader(), task));
+                task -> timers.environment().callbacks().execute(() -> OwnThreads.withLoader(thread.getContextClassLoader(), task));
         return new ReaderInstance.Start.Stored(() -> CompletableFuture.supplyAsync(
                 () -> {
                     CompletableFuture<Void> returned = new CompletableFuture<>();
@@ -156,7 +158,7 @@ final class HandlerLoop<E> {
 
     /** Reports a call at intervals until it has returned. */
     private void reportIfSlow(String what, CompletableFuture<Void> returned) {
-        TimerThread.unlessDone(returned, ReaderInstance.SLOW, () -> {
+        timers.unlessDone(returned, ReaderInstance.SLOW, () -> {
             instance.reportHanging(what + " has not returned");
             reportIfSlow(what, returned);
         });
@@ -204,11 +206,11 @@ final class HandlerLoop<E> {
     /** The other shards of a set get only the shortest pause, which limits the attempts when all of them fail. */
     private void pauseAfter(int shard, String what, Throwable failure) {
         int failures = failing.get(shard).count();
-        Duration pause = PAUSE.after(failures);
+        Duration pause = PAUSE.after(failures, timers.nanos());
         LOG.warn("{} has failed {}, and tries again in {} ms", instance, what, pause.toMillis(), failure);
         boolean isOfShard = shard != NO_SHARD && instance.pauseShard(shard, pause);
         Waits.uninterruptibly(instance.rewind(failures >= YIELD_AFTER), CLUSTER_TIMEOUT);
-        CompletableFuture<Void> over = TimerThread.pause(isOfShard ? PAUSE.after(1) : pause);
+        CompletableFuture<Void> over = timers.completeAfter(new CompletableFuture<>(), null, isOfShard ? PAUSE.after(1, timers.nanos()) : pause);
         CompletableFuture.anyOf(closing, over).join();
         over.cancel(false);
     }

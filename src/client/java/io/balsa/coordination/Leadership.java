@@ -3,7 +3,6 @@ package io.balsa.coordination;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +104,7 @@ final class Leadership {
         if (left.isNegative()) {
             end("it could not be renewed in time");
         } else if (!end.isDone()) {
-            timer = TimerThread.after(left, this::endBeforeSession);
+            timer = context.timers().after(left, this::endBeforeSession);
         }
     }
 

@@ -2,10 +2,12 @@ package io.balsa.coordination;
 
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /** Runs the listeners of a program, which may block, throw, and call {@link Coordination} again. */
 final class Listeners {
@@ -13,7 +15,12 @@ final class Listeners {
     private static final ThreadLocal<Boolean> IN_LISTENER = new ThreadLocal<>();
 
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    private final Set<Call> running = ConcurrentHashMap.newKeySet();
+    private final Set<Call> running = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Executor threads;
+
+    Listeners(Executor threads) {
+        this.threads = threads;
+    }
 
     /** One call of a listener. */
     final class Call {
@@ -59,7 +66,7 @@ final class Listeners {
      */
     Call start(String what, Runnable listener) {
         Call call = prepare();
-        OwnThreads.CALLBACKS.execute(() -> call.run(what, listener));
+        threads.execute(() -> call.run(what, listener));
         return call;
     }
 
@@ -102,6 +109,6 @@ final class Listeners {
 
     /** Interrupts the calls that still run, except the one that asks. */
     void interruptAll() {
-        running.forEach(Call::interrupt);
+        List.copyOf(running).forEach(Call::interrupt);
     }
 }

@@ -20,7 +20,7 @@ final class ReaderElection {
     /** How long an instance waits for the last node of a new cluster, before which there are no locks. */
     private static final Duration BOOTSTRAP = Duration.ofSeconds(30);
 
-    private final long createdAt = System.nanoTime();
+    private final long bootstrapUntil;
     private final Context context;
     private final Wanted wanted;
     private final Consumer<String> onLost;
@@ -28,8 +28,8 @@ final class ReaderElection {
     private volatile CompletionStage<?> campaign = CompletableFuture.completedFuture(null);
     private volatile Optional<Held> term = Optional.empty();
 
-    /** Until when this instance reads without an election, by {@link System#nanoTime}. */
-    private volatile long unelectedUntil = System.nanoTime();
+    /** Until when this instance reads without an election. */
+    private volatile long unelectedUntil;
 
     /** @param onRefused is told why this instance reads without an election */
     ReaderElection(TypedClient client, String reader, Consumer<String> onLost, Consumer<RefusedException> onRefused) {
@@ -38,7 +38,9 @@ final class ReaderElection {
                 + client.machineName().map(machine -> machine + "/").orElse("")
                 + reader;
         this.context = new Context(client.connection(), Coordination.TIME_TO_LIVE, Coordination.TIME_TO_LIVE);
-        this.wanted = Wanted.of(name, 1, 1, ThisProcess.NAME);
+        this.wanted = Wanted.of(name, 1, 1, context.environment().processName());
+        this.bootstrapUntil = context.timers().deadline(BOOTSTRAP);
+        this.unelectedUntil = context.timers().nanos();
         this.onLost = onLost;
         this.onRefused = onRefused;
         context.session().logNoLoss();
@@ -46,7 +48,7 @@ final class ReaderElection {
 
     /** Returns whether this instance may begin to handle an event. */
     boolean isActive() {
-        return term.map(Held::isHeld).orElseGet(() -> System.nanoTime() - unelectedUntil < 0);
+        return term.map(Held::isHeld).orElseGet(() -> !context.timers().hasPassed(unelectedUntil));
     }
 
     /** Completes when a term begins. Fails as the requests of a connection do. */
@@ -54,7 +56,7 @@ final class ReaderElection {
         CompletionStage<Void> won = resign().thenCompose(
                         done -> context.ofProgram().runtime().requireNamedMachines())
                 .thenCompose(known -> acquire().exceptionally(this::readUnelected));
-        return System.nanoTime() - createdAt < BOOTSTRAP.toNanos() ? won : won.exceptionally(this::readUnelected);
+        return context.timers().hasPassed(bootstrapUntil) ? won.exceptionally(this::readUnelected) : won;
     }
 
     private CompletionStage<Void> acquire() {
@@ -72,7 +74,7 @@ final class ReaderElection {
     private Void readUnelected(Throwable failure) {
         if (Waits.causeOf(failure) instanceof RefusedException refused
                 && (refused.refusal() == Refusal.UNSUPPORTED || refused.refusal() == Refusal.QUOTA)) {
-            unelectedUntil = System.nanoTime() + Coordination.TIME_TO_LIVE.toNanos();
+            unelectedUntil = context.timers().deadline(Coordination.TIME_TO_LIVE);
             onRefused.accept(refused);
             return null;
         }

@@ -85,7 +85,7 @@ final class ReaderFailures {
 
     private CompletionStage<Boolean> pause(String what, Throwable failure) {
         warn("waits for " + what, failure.getMessage());
-        return connection.runtime().pause(PAUSE).thenApply(over -> true);
+        return connection.runtime().timers().completeAfter(new CompletableFuture<>(), true, PAUSE);
     }
 
     void warn(String what, String why) {

@@ -2,9 +2,9 @@ package io.balsa.coordination;
 
 import io.balsa.InternalApi;
 import io.balsa.client.Connection;
+import io.balsa.client.Timers;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.threads.Log;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import io.balsa.typed.Event;
 import io.balsa.typed.EventSubscription;
@@ -45,6 +45,7 @@ public final class ReaderInstance<E> {
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
 
     private final Connection connection;
+    private final Timers timers;
     private final TypedClient client;
     private final String name;
     private final String description;
@@ -106,6 +107,7 @@ public final class ReaderInstance<E> {
     /** @throws IllegalArgumentException as {@link TypedClient#events} does */
     public ReaderInstance(TypedClient client, String name, Class<E> type, Start from, Log log) {
         this.connection = client.connection();
+        this.timers = connection.runtime().timers();
         this.client = client;
         this.name = name;
         this.subscriptions = client.subscriptions(name, type, this::onRead);
@@ -230,15 +232,15 @@ public final class ReaderInstance<E> {
     }
 
     private CompletionStage<Void> subscribeAgain() {
-        long deadline = System.nanoTime() + SLOW.toNanos();
+        long deadline = timers.deadline(SLOW);
         return lastConfirmation.thenCompose(ended -> subscribeBy(deadline));
     }
 
     /** Events that are held come again, with all later ones. So a stream first finishes those that it is handling. */
     private CompletionStage<Void> subscribeBy(long deadline) {
         Bookmarks handled = confirmed;
-        if (taken.holdsEvents() && handled.areBehind(handedOut) && !closed && System.nanoTime() - deadline < 0) {
-            return connection.runtime().pause(BETWEEN_CHECKS).thenCompose(over -> subscribeBy(deadline));
+        if (taken.holdsEvents() && handled.areBehind(handedOut) && !closed && !timers.hasPassed(deadline)) {
+            return timers.pause(BETWEEN_CHECKS).thenCompose(over -> subscribeBy(deadline));
         }
         taken.onFetching();
         return start.get().thenAccept(after -> subscribe(after, handled));
@@ -376,7 +378,7 @@ public final class ReaderInstance<E> {
     boolean pauseShard(int number, Duration time) {
         client.set()
                 .ifPresent(any ->
-                        pauses.put(number, connection.runtime().pause(time).toCompletableFuture()));
+                        pauses.put(number, timers.completeAfter(new CompletableFuture<>(), null, time)));
         return client.set().isPresent();
     }
 
@@ -395,7 +397,7 @@ public final class ReaderInstance<E> {
 
     /** Does {@link #close} for a program that has failed or is terminated, and gives it a moment to confirm. */
     public CompletionStage<?> closeAbruptly() {
-        Future<?> unused = TimerThread.completeAfter(drained, null, ABRUPT_DRAIN);
+        Future<?> unused = timers.completeAfter(drained, null, ABRUPT_DRAIN);
         return closeWhenDrained();
     }
 
@@ -413,7 +415,7 @@ public final class ReaderInstance<E> {
         election.endCampaign();
         Optional.ofNullable(events).ifPresent(EventSubscription::close);
         checkDrained();
-        Future<?> unused = TimerThread.completeAfter(drained, null, SLOW)
+        Future<?> unused = timers.completeAfter(drained, null, SLOW)
                 .thenCompose(over -> lastConfirmation)
                 .thenCompose(ended -> election.leave())
                 .whenComplete((done, expiresLater) -> left.complete(null));

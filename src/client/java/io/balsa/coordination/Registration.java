@@ -8,8 +8,6 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
-import io.balsa.threads.OwnThreads;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -212,13 +210,13 @@ public final class Registration implements AutoCloseable {
         synchronized (lock) {
             if (!closed && asking == round && !keys.context().session().isClosed()) {
                 timer.cancel(false);
-                timer = TimerThread.after(time, asking.lost ? this::storeAgain : step);
+                timer = keys.context().timers().after(time, asking.lost ? this::storeAgain : step);
             }
         }
     }
 
     private Duration pauseAfterFailure() {
-        return AFTER_FAILURE.after(failures.incrementAndGet());
+        return AFTER_FAILURE.after(failures.incrementAndGet(), keys.context().timers().nanos());
     }
 
     private KvCommand.PutExpiring registered() {
@@ -288,8 +286,7 @@ public final class Registration implements AutoCloseable {
             LOG.error("the registration of {} has ended", KeyClient.text(key), failure);
             CompletionStage<?> unused = stop();
         } else if (refused) {
-            OwnThreads.CALLBACKS.execute(
-                    () -> LOG.warn("{} cannot be registered again: {}", KeyClient.text(key), failure.getMessage()));
+            LOG.warn("{} cannot be registered again: {}", KeyClient.text(key), failure.getMessage());
         }
         after(refused ? REFUSAL_PAUSE : pauseAfterFailure(), failed, this::storeAgain);
     }

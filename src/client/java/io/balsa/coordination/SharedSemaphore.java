@@ -54,6 +54,6 @@ public final class SharedSemaphore {
     }
 
     Wanted wanted(int permits) {
-        return Wanted.of(name, limit, permits, ThisProcess.NAME);
+        return Wanted.of(name, limit, permits, context.environment().processName());
     }
 }

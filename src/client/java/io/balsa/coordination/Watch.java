@@ -3,22 +3,17 @@ package io.balsa.coordination;
 import io.balsa.Applied;
 import io.balsa.client.ConnectionRuntime;
 import io.balsa.client.PerShard;
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
 import io.balsa.kv.KvReply;
 import io.balsa.threads.Log;
-import io.balsa.threads.OwnThreads;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -32,10 +27,8 @@ public final class Watch implements AutoCloseable {
     private static final Duration BETWEEN_SEARCHES = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The threads that call listeners. Their number is limited, because one change can wake thousands of watches. */
-    private static final Executor THREADS = OwnThreads.limited("balsa-watch", 32);
-
     private final KeyClient keys;
+    private final Timers timers;
     private final Range range;
     private final Consumer<SharedMap.Change> listener;
 
@@ -55,7 +48,7 @@ public final class Watch implements AutoCloseable {
     /** The call of the listener that runs, or has run last; null before the first. */
     private Listeners.Call call;
 
-    private final Map<GroupWatch, Future<?>> pauses = new HashMap<>();
+    
 
     /**
      * The last task that handles an answer. They run in turn, so that the listener is called by one thread at a time.
@@ -77,6 +70,7 @@ public final class Watch implements AutoCloseable {
 
     private Watch(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
         this.keys = keys;
+        this.timers = keys.context().timers();
         this.range = range;
         this.listener = Objects.requireNonNull(listener, "listener");
     }
@@ -93,7 +87,7 @@ public final class Watch implements AutoCloseable {
                         keys.context().ofProgram(),
                         () -> new Operation.Begun<>(
                                 watch.readPresent()
-                                        .thenApplyAsync(watch::begin, THREADS)
+                                        .thenApplyAsync(watch::begin, keys.context().environment().watches())
                                         .thenCompose(begun -> watch.current),
                                 watch::end))
                 .start();
@@ -107,7 +101,7 @@ public final class Watch implements AutoCloseable {
      *     with an {@link UnavailableException} when its client has failed
      */
     public CompletionStage<Void> whenStopped() {
-        return stopped.whenCompleteAsync((done, failure) -> {}, OwnThreads.CALLBACKS)
+        return stopped.whenCompleteAsync((done, failure) -> {}, timers.environment().callbacks())
                 .minimalCompletionStage();
     }
 
@@ -123,7 +117,7 @@ public final class Watch implements AutoCloseable {
     /** Asynchronous version of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
         CompletableFuture<Void> returned = end().toCompletableFuture().thenRun(() -> {});
-        return keys.context().stageForProgram(TimerThread.completeAfter(returned, null, CLOSE_TIMEOUT));
+        return keys.context().stageForProgram(timers.completeAfter(returned, null, CLOSE_TIMEOUT));
     }
 
     /**
@@ -136,7 +130,7 @@ public final class Watch implements AutoCloseable {
         synchronized (lock) {
             closed = true;
             stopped.complete(null);
-            pauses.values().forEach(pause -> pause.cancel(false));
+            
             return call == null || call.isOnThisThread() ? CompletableFuture.completedFuture(null) : call.returned();
         }
     }
@@ -199,6 +193,7 @@ public final class Watch implements AutoCloseable {
 
     private Watch begin(List<Present> present) {
         keys.context().add(activity);
+        timers.atEnd(stopped, reason -> hasEnded());
         try {
             present.forEach(first -> first.answer().ifPresent(answer -> deliverFirst(first.group(), answer)));
         } catch (RuntimeException failure) {
@@ -231,7 +226,7 @@ public final class Watch implements AutoCloseable {
             } else if (Operation.isFinal(failure)) {
                 fail(Operation.unchecked(failure));
             } else {
-                keys.context().connection().runtime().pause(BETWEEN_SEARCHES).thenRun(this::searchGroups);
+                timers.resume(BETWEEN_SEARCHES, this::searchGroups);
             }
         });
     }
@@ -254,16 +249,7 @@ public final class Watch implements AutoCloseable {
 
     void inTurn(Runnable task) {
         synchronized (lock) {
-            lastTask = lastTask.whenCompleteAsync((done, failure) -> task.run(), THREADS);
-        }
-    }
-
-    /** Lets a group ask again after a time. */
-    void pause(GroupWatch group, Duration time) {
-        synchronized (lock) {
-            if (!hasEnded()) {
-                pauses.put(group, TimerThread.after(time, group::next));
-            }
+            lastTask = lastTask.whenCompleteAsync((done, failure) -> task.run(), keys.context().environment().watches());
         }
     }
 

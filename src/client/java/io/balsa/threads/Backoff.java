@@ -29,9 +29,9 @@ public record Backoff(Duration first, Duration longest) {
         return jittered(Math.min(first.toNanos() << doublings, longest.toNanos()), now);
     }
 
-    /** Returns the pause by the clock of this machine. */
-    public Duration after(int failures) {
-        return Duration.ofNanos(nanos(failures, System.nanoTime()));
+    /** Returns the same pause as a duration. */
+    public Duration after(int failures, long now) {
+        return Duration.ofNanos(nanos(failures, now));
     }
 
     /** Returns between the half and the whole of a time. */

@@ -25,6 +25,9 @@ public final class OwnThreads {
     public static final Executor CALLBACKS = endingWhenIdle(new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, 0, TimeUnit.SECONDS, new SynchronousQueue<>(), named("balsa-callback")));
 
+    /** Calls the listeners of watches. Its threads are limited, because one change can wake thousands of watches. */
+    static final Executor WATCHES = limited("balsa-watch", 32);
+
     private OwnThreads() {}
 
     /** Returns a factory of daemon threads, which inherit neither the class loader nor the values of their creator. */

@@ -59,7 +59,7 @@ final class Confirmations {
             sending = stage != null;
         }
         if (stage != null) {
-            long sentAt = System.nanoTime();
+            long sentAt = Polling.timersOf(client).nanos();
             send.apply(position).whenComplete((confirmed, failure) -> {
                 if (Polling.mayPass(client, failure)) {
                     Polling.again(client, sentAt, () -> repeat(position));

@@ -7,6 +7,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.client.RefusedException;
+import io.balsa.client.Timers;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.model.AllShardsQuery;
 import io.balsa.typed.protocol.Explanation;
@@ -144,33 +145,36 @@ public final class EncodedClient {
         return RequestFormat.valueIn(reply);
     }
 
-    /** Does {@link TypedClient#await}. */
+    /**
+     * Does {@link TypedClient#await}. A leader lets a query wait for five minutes at most, and not at all while too
+     * many do, so it is repeated.
+     */
     public <R> CompletionStage<R> await(byte[] query, Duration wait, Function<Applied, R> decode) {
         CompletableFuture<R> result = client.connection().runtime().newStage();
-        awaitUntil(query, Polling.endOf(wait), decode, result);
-        return result;
-    }
-
-    /** A leader lets a query wait for five minutes at most, and not at all while too many do. So it is repeated. */
-    private <R> void awaitUntil(byte[] query, long end, Function<Applied, R> decode, CompletableFuture<R> result) {
-        long askedAt = System.nanoTime();
-        boolean isLast = end - askedAt <= 0;
-        Polling.await(
-                        client,
-                        current -> current && !isLast ? WaitingQuery.onlyIfReady(query) : WaitingQuery.of(query),
-                        Duration.ofNanos(Math.max(0, end - askedAt)))
-                .thenCompose(applied -> unlessWrongShard(false, query, applied))
+        Timers timers = Polling.timersOf(client);
+        long end = timers.deadline(wait);
+        Future<?> unused = timers.repeat(
+                        Polling.PAUSE,
+                        () -> awaitOnce(query, timers.left(end)),
+                        last -> last.failure() == null && WaitingQuery.isNotReady(last.value().reply()) && !result.isDone())
                 .thenAccept(applied -> {
-                    if (!WaitingQuery.isNotReady(applied.reply())) {
+                    if (!result.isDone()) {
                         result.complete(decode.apply(withCondition(query, applied)));
-                    } else if (!result.isDone()) {
-                        Polling.again(client, askedAt, () -> awaitUntil(query, end, decode, result));
                     }
                 })
                 .exceptionally(failure -> {
                     result.completeExceptionally(failure);
                     return null;
                 });
+        return result;
+    }
+
+    private CompletionStage<Applied> awaitOnce(byte[] query, Duration left) {
+        return Polling.await(
+                        client,
+                        current -> current && !left.isZero() ? WaitingQuery.onlyIfReady(query) : WaitingQuery.of(query),
+                        left)
+                .thenCompose(applied -> unlessWrongShard(false, query, applied));
     }
 
     private static Applied withCondition(byte[] query, Applied answer) {

@@ -3,6 +3,7 @@ package io.balsa.typed;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.threads.Waits;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
 final class GroupEvents<E> implements EventFeed<E> {
 
     private final BalsaClient client;
+    private final Timers timers;
     private final ReaderRequests requests;
     private final String reader;
     private final Supplier<CompletionStage<Long>> register;
@@ -56,6 +58,7 @@ final class GroupEvents<E> implements EventFeed<E> {
             WantedEvents<E> wanted,
             boolean hasBookmark) {
         this.client = client;
+        this.timers = Polling.timersOf(client);
         this.requests = new ReaderRequests(client);
         this.reader = reader;
         this.register = register;
@@ -74,7 +77,7 @@ final class GroupEvents<E> implements EventFeed<E> {
 
     @Override
     public CompletionStage<List<Event<E>>> next(Duration wait) {
-        long until = Polling.endOf(wait);
+        long until = timers.deadline(wait);
         CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
         Bookmark last = replaceStage(fresh);
         registration().whenComplete((begin, failure) -> {
@@ -133,7 +136,7 @@ final class GroupEvents<E> implements EventFeed<E> {
         if (result.isDone()) {
             return;
         }
-        long askedAt = System.nanoTime();
+        long askedAt = timers.nanos();
         long wait = Math.max(0, Math.min(until - askedAt, Polling.LONGEST_QUERY.toNanos()));
         requests.read(reader, after, Duration.ofNanos(wait))
                 .thenApply(this::decode)
@@ -146,7 +149,7 @@ final class GroupEvents<E> implements EventFeed<E> {
                     } else if (next.position() > after.position()
                             && askedAt - until < client.connection().timeout().toNanos()) {
                         ask(next, until, result); // wanted events may be behind those that it has passed over
-                    } else if (System.nanoTime() - until >= 0) {
+                    } else if (timers.hasPassed(until)) {
                         result.complete(List.of());
                     } else {
                         Polling.again(client, askedAt, () -> ask(after, until, result));

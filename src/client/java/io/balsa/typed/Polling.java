@@ -3,12 +3,12 @@ package io.balsa.typed;
 import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** The pace of a client that repeats a waiting query until it has its answer. */
@@ -17,7 +17,7 @@ final class Polling {
     static final Duration LONGEST_QUERY = Duration.ofSeconds(30);
 
     /** The least time between two queries. A leader at which too many wait answers at once. */
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    static final Duration PAUSE = Duration.ofMillis(100);
 
     private Polling() {}
 
@@ -33,15 +33,13 @@ final class Polling {
                         : CompletableFuture.completedFuture(answer));
     }
 
-    /** Returns the end of a wait by {@link System#nanoTime}. A longer one is as good as endless, and would overflow. */
-    static long endOf(Duration wait) {
-        return System.nanoTime() + Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(wait), Long.MAX_VALUE / 2));
+    static Timers timersOf(BalsaClient client) {
+        return client.connection().runtime().timers();
     }
 
-    /** Runs the next query on the thread for callbacks, after a pause. The end of the client cuts it short. */
+    /** Runs the next query after a pause, for a loop whose queries differ. The end of the client cuts it short. */
     static void again(BalsaClient client, long askedAt, Runnable ask) {
-        Duration rest = PAUSE.minusNanos(System.nanoTime() - askedAt);
-        client.connection().runtime().pause(rest).thenRun(ask);
+        timersOf(client).resume(timersOf(client).left(askedAt + PAUSE.toNanos()), ask);
     }
 
     /** Returns whether a request that may be repeated has failed for an outage. The failure may be null. */

@@ -6,6 +6,7 @@ import io.balsa.typed.protocol.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /** Tells a machine which stashed commands and answers its client needs no more. Any thread may use it. */
@@ -38,16 +39,10 @@ final class Releases {
      * @param keepsAnswer whether the request may be repeated, and must then get what the machine has given it
      */
     void withdraw(Ticket ticket, boolean keepsAnswer) {
-        repeat(keepsAnswer ? new EffectRequest.EndWait(ticket) : new EffectRequest.Release(List.of(ticket)));
-    }
-
-    private void repeat(EffectRequest request) {
-        long askedAt = System.nanoTime();
-        client.submit(request.encode()).whenComplete((applied, failure) -> {
-            if (Polling.mayPass(client, failure)) {
-                Polling.again(client, askedAt, () -> repeat(request));
-            }
-        });
+        EffectRequest request =
+                keepsAnswer ? new EffectRequest.EndWait(ticket) : new EffectRequest.Release(List.of(ticket));
+        Future<?> unused = Polling.timersOf(client)
+                .repeat(Polling.PAUSE, () -> client.submit(request.encode()), last -> Polling.mayPass(client, last.failure()));
     }
 
     /** Stashed commands whose answers have arrived, and of which the cluster has not been told. */

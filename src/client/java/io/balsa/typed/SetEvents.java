@@ -3,7 +3,7 @@ package io.balsa.typed;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Deferred;
 import io.balsa.client.PerShard;
-import io.balsa.threads.TimerThread;
+import io.balsa.client.Timers;
 import io.balsa.threads.Waits;
 import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.Bookmarks;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +26,7 @@ final class SetEvents<E> implements EventFeed<E> {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
     private final BalsaClient client;
+    private final Timers timers;
     private final Deferred<PerShard<Shard>> shards;
     private final List<Shard> opened = new ArrayList<>();
     private final Map<Integer, CompletionStage<?>> postponed = new HashMap<>();
@@ -61,6 +63,7 @@ final class SetEvents<E> implements EventFeed<E> {
             Supplier<CompletionStage<PerShard<GroupEvents<E>>>> subscribe,
             boolean isFirst) {
         this.client = client;
+        this.timers = Polling.timersOf(client);
         this.shards = new Deferred<>(client.connection(), () -> subscribe.get().thenCompose(all -> all.askEach(
                         (number, own) -> isFirst || after.in(number).equals(Bookmark.CONFIRMED)
                                 ? beginning(own, after.in(number))
@@ -101,11 +104,11 @@ final class SetEvents<E> implements EventFeed<E> {
 
     @Override
     public CompletionStage<List<Event<E>>> next(Duration wait) {
-        long until = Polling.endOf(wait);
+        long until = timers.deadline(wait);
         CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
         replaceStage(fresh);
         shards.send(all -> {
-                    Duration left = Duration.ofNanos(Math.max(0, until - System.nanoTime()));
+                    Duration left = timers.left(until);
                     poll(all);
                     endWaitAfter(left, all, fresh);
                     return CompletableFuture.completedFuture(true);
@@ -126,13 +129,8 @@ final class SetEvents<E> implements EventFeed<E> {
         }
     }
 
-    /** Moves to the thread for callbacks first, because a closed subscription fails on the thread that asks. */
     private void endWaitAfter(Duration time, PerShard<Shard> all, CompletableFuture<List<Event<E>>> waiting) {
-        TimerThread.unlessDone(waiting, time, () -> {
-            CompletableFuture<Void> over = new CompletableFuture<>();
-            client.connection().runtime().stageForProgram(over).thenRun(() -> endWait(all, waiting));
-            over.complete(null);
-        });
+        timers.unlessDone(waiting, time, () -> endWait(all, waiting));
     }
 
     /** An open request may not have reached its shard yet. So all shards must say that they have no event. */
@@ -195,14 +193,17 @@ final class SetEvents<E> implements EventFeed<E> {
 
     /** Asks until the shard has events or refuses. */
     private void ask(PerShard<Shard> all, Shard shard, CompletableFuture<List<Event<E>>> answer) {
-        long askedAt = System.nanoTime();
-        shard.events.next(WAIT).whenComplete((events, failure) -> {
-            if (failure == null ? events.isEmpty() : !isClosed() && Polling.mayPass(client, failure)) {
-                Polling.again(client, askedAt, () -> ask(all, shard, answer));
-            } else if (failure == null ? answer.complete(events) : answer.completeExceptionally(failure)) {
-                poll(all);
-            }
-        });
+        Future<?> unused = timers.repeat(
+                        Polling.PAUSE,
+                        () -> shard.events.next(WAIT),
+                        last -> last.failure() == null
+                                ? last.value().isEmpty()
+                                : !isClosed() && Polling.mayPass(client, last.failure()))
+                .whenComplete((events, failure) -> {
+                    if (failure == null ? answer.complete(events) : answer.completeExceptionally(failure)) {
+                        poll(all);
+                    }
+                });
     }
 
     private synchronized boolean isClosed() {

@@ -5,11 +5,9 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.threads.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Fetches a backup of a running cluster from its leader, one piece at a time. The pieces in their order are the file.
@@ -32,7 +30,8 @@ public final class BackupDownload {
 
     private final NodeAdmin nodes;
     private final String address;
-    private final long id = ThreadLocalRandom.current().nextLong();
+    private final Timers timers;
+    private final long id;
     private long piece;
     private long pause;
     private int emptyInARow;
@@ -44,7 +43,7 @@ public final class BackupDownload {
      * @throws RefusedException when the leader's version cannot send a backup
      * @throws UnavailableException when the leader's replica is suspended
      */
-    public BackupDownload(NodeAdmin nodes, AdminReply.Status leader, String address) {
+    public BackupDownload(NodeAdmin nodes, AdminReply.Status leader, String address, Timers timers) {
         if (leader.replica().isEmpty()) {
             throw new RefusedException(
                     Outcome.Refusal.UNSUPPORTED,
@@ -55,6 +54,8 @@ public final class BackupDownload {
         requireSound(leader);
         this.nodes = nodes;
         this.address = address;
+        this.timers = timers;
+        this.id = timers.environment().random().nextLong();
     }
 
     /** Returns whether {@link #next} has returned the last piece. */
@@ -67,9 +68,9 @@ public final class BackupDownload {
      * with an {@link UnavailableException} when the backup cannot be completed.
      */
     public CompletionStage<byte[]> next() {
-        return TimerThread.pause(Duration.ofNanos(pause)).thenCompose(later -> {
-            long begin = System.nanoTime();
-            return nodes.backup(address, id, piece++).thenCompose(answer -> take(answer, System.nanoTime() - begin));
+        return timers.pause(Duration.ofNanos(pause)).thenCompose(later -> {
+            long begin = timers.nanos();
+            return nodes.backup(address, id, piece++).thenCompose(answer -> take(answer, timers.nanos() - begin));
         });
     }
 

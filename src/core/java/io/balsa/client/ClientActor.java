@@ -264,7 +264,7 @@ final class ClientActor {
 
     private Behavior<Command> onSubscribe(Subscribe request) {
         return subscribe(BlockingSubscriber.of(
-                request.from(), request.subscriber(), new CompletableFuture<>(), request.ended()));
+                request.from(), request.subscriber(), new CompletableFuture<>(), request.ended(), requestQueue.environment()));
     }
 
     private Behavior<Command> subscribe(Subscriber wish) {

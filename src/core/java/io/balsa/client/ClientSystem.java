@@ -10,6 +10,7 @@ import io.balsa.protocol.Target;
 import io.balsa.startup.ActorSystemStarter;
 import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.ActorLog;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +59,7 @@ final class ClientSystem implements Transport.Actors {
         if (PekkoSettings.isTls(config)) {
             PekkoSettings.requireKeys(config, Optional.empty());
         }
-        RequestQueue requestQueue = new RequestQueue(settings, System::nanoTime);
+        RequestQueue requestQueue = new RequestQueue(settings, ClientEnvironment.REAL);
         RaftClient.Setup setup = RaftClient.Setup.remote(target, endpoints, settings);
         ActorSystem<RaftClient.Command> system = ActorSystemStarter.start(
                 guardian(setup, requestQueue),

@@ -218,7 +218,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     /** Creates a client that receives requests only as messages. */
     public static Behavior<Command> create(Setup setup) {
-        return create(setup, new RequestQueue(setup.settings(), setup.nanos()));
+        return create(setup, new RequestQueue(setup.settings(), setup.nanos()::getAsLong));
     }
 
     /**

@@ -5,7 +5,7 @@ import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.LocalLink;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class ShardClients {
     private final RaftClient.Setup parent;
     private final ActorRef<RaftClient.Command> ofMain;
     private final Set<String> nodes = new LinkedHashSet<>();
-    private final Map<RequestQueue, ActorRef<RaftClient.Command>> clients = new HashMap<>();
+    private final Map<RequestQueue, ActorRef<RaftClient.Command>> clients = new LinkedHashMap<>();
 
     record ShardDialer(Dialer dialer, ActorRef<RaftClient.Command> allClients) implements Dialer {
         void share(List<String> addresses) {

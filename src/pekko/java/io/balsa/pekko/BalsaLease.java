@@ -120,7 +120,7 @@ public final class BalsaLease extends Lease {
     /** Looks at the lock again after the callback is replaced, so that a loss in between is not missed. */
     private boolean acquireAgain(Optional<Consumer<Optional<Throwable>>> onLost, LeaseOperations.Answer answer) {
         if (isHeld()) {
-            acquiredAt = System.nanoTime();
+            acquiredAt = leases.timers().nanos();
             onLost.ifPresent(callback -> grant.orElseThrow().listen(callback, answer));
         }
         return isHeld();
@@ -151,7 +151,7 @@ public final class BalsaLease extends Lease {
         onLost.ifPresent(callback -> granted.listen(callback, answer));
         grant.ifPresent(LeaseGrant::end);
         grant = Optional.of(granted);
-        acquiredAt = System.nanoTime();
+        acquiredAt = leases.timers().nanos();
         granted.begin();
         answer.giveReserved(true);
         caller.onGranted(held);
@@ -168,7 +168,7 @@ public final class BalsaLease extends Lease {
     }
 
     private CompletionStage<Void> release(LeaseOperations.Answer answer) {
-        if (isHeld() && caller.stillNeeds(Duration.ofNanos(System.nanoTime() - acquiredAt))) {
+        if (isHeld() && caller.stillNeeds(Duration.ofNanos(leases.timers().nanos() - acquiredAt))) {
             return answer.give(false);
         }
         return endGrant()

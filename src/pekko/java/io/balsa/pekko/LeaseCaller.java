@@ -1,8 +1,8 @@
 package io.balsa.pekko;
 
 import com.typesafe.config.Config;
-import io.balsa.coordination.AsyncLocks;
 import io.balsa.coordination.Held;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,7 +67,7 @@ final class LeaseCaller {
         if (wasGranted.getAndSet(true)) {
             below(SingletonAnnouncer.MANAGER)
                     .ifPresent(
-                            name -> AsyncLocks.CALLBACKS.execute(() -> SingletonAnnouncer.start(system, name, held)));
+                            name -> ClientEnvironment.REAL.callbacks().execute(() -> SingletonAnnouncer.start(system, name, held)));
         }
     }
 

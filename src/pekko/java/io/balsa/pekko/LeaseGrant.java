@@ -1,6 +1,5 @@
 package io.balsa.pekko;
 
-import io.balsa.coordination.AsyncLocks;
 import io.balsa.coordination.Held;
 import io.balsa.threads.QueuedLogger;
 import java.time.Duration;
@@ -70,7 +69,7 @@ final class LeaseGrant {
         leases.ended(caller.leaseName(), held);
         if (listener.filter(last -> last.answer().isOnItsWay()).isPresent()) {
             CompletionStage<Void> pause = leases.timers().pause(ANSWER_PAUSE);
-            pause.whenCompleteAsync((over, closed) -> onLost(reason), AsyncLocks.CALLBACKS);
+            pause.whenCompleteAsync((over, closed) -> onLost(reason), leases.timers().environment().callbacks());
         } else if (caller.isSingleton()) {
             tell(reason, Integer.MAX_VALUE);
         } else {
@@ -87,7 +86,7 @@ final class LeaseGrant {
             LOG.error("the callback for the loss of the lease {} has failed", caller.leaseName(), failure);
         }
         if (repetitions > 0 && listener.isPresent()) {
-            pause(INTERVAL).thenRunAsync(() -> repeat(reason, repetitions - 1), AsyncLocks.CALLBACKS);
+            pause(INTERVAL).thenRunAsync(() -> repeat(reason, repetitions - 1), leases.timers().environment().callbacks());
         }
     }
 

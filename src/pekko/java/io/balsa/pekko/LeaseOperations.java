@@ -1,7 +1,7 @@
 package io.balsa.pekko;
 
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
-import io.balsa.coordination.AsyncLocks;
 import io.balsa.threads.Waits;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,7 +24,7 @@ final class LeaseOperations {
     private static final int MOST_WAITING = 1000;
 
     private final LeaseSettings settings;
-    private final LeaseTimers timers;
+    private final Timers timers;
     private final Deque<Supplier<CompletionStage<?>>> waiting = new ArrayDeque<>();
     private boolean running;
 
@@ -57,7 +57,7 @@ final class LeaseOperations {
         }
 
         void giveReserved(boolean result) {
-            AsyncLocks.CALLBACKS.execute(() -> future.complete(result));
+            timers.environment().callbacks().execute(() -> future.complete(result));
         }
 
         CompletionStage<Void> give(boolean result) {
@@ -90,7 +90,7 @@ final class LeaseOperations {
         }
 
         private void failReserved(Throwable failure) {
-            AsyncLocks.CALLBACKS.execute(() -> future.completeExceptionally(failure));
+            timers.environment().callbacks().execute(() -> future.completeExceptionally(failure));
         }
 
         private String describe(String when) {
@@ -98,7 +98,7 @@ final class LeaseOperations {
         }
     }
 
-    LeaseOperations(LeaseSettings settings, LeaseTimers timers) {
+    LeaseOperations(LeaseSettings settings, Timers timers) {
         this.settings = settings;
         this.timers = timers;
     }

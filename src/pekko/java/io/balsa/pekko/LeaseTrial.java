@@ -48,7 +48,7 @@ final class LeaseTrial {
                         "leases do not work yet: {}. Check that most of raft.peers run and can reach this process",
                         failure.getCause().getMessage());
                 CompletionStage<Void> pause = leases.timers().pause(PAUSE);
-                pause.thenRunAsync(this::repeat, AsyncLocks.CALLBACKS);
+                pause.thenRunAsync(this::repeat, leases.timers().environment().callbacks());
             }
         });
     }

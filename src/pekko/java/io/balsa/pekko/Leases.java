@@ -3,9 +3,10 @@ package io.balsa.pekko;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.ConnectionSource;
+import io.balsa.client.Timers;
 import io.balsa.coordination.AsyncLocks;
 import io.balsa.coordination.Held;
-import io.balsa.threads.TimerThread;
+import io.balsa.threads.ClientEnvironment;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,7 +31,10 @@ final class Leases {
     private final Map<Timing, AsyncLocks> sessions = new HashMap<>();
     private final Map<String, Held> held = new ConcurrentHashMap<>();
     private final Map<Object, CompletableFuture<?>> releases = new ConcurrentHashMap<>();
-    private final LeaseTimers timers = new LeaseTimers();
+    
+    /** They end with the actor system and not with the connection, because a loss is repeated after that is closed. */
+    private final Timers timers = new Timers(ClientEnvironment.REAL);
+
     private boolean closed;
 
     /** Leases with the same times share a session. */
@@ -56,7 +60,7 @@ final class Leases {
         return locks;
     }
 
-    LeaseTimers timers() {
+    Timers timers() {
         return timers;
     }
 
@@ -119,11 +123,11 @@ final class Leases {
     CompletionStage<?> close() {
         CompletableFuture<Void> released =
                 CompletableFuture.allOf(releases.values().toArray(CompletableFuture<?>[]::new));
-        return TimerThread.completeAfter(released, null, RELEASE_TIMEOUT)
+        return timers.completeAfter(released, null, RELEASE_TIMEOUT)
                 .exceptionally(unconfirmed -> null)
                 .thenRun(() -> {
                     closeForNewSessions().forEach(AsyncLocks::abandon);
-                    timers.close();
+                    timers.close("the leases are closed with their actor system");
                 });
     }
 

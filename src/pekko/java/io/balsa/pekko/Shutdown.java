@@ -1,9 +1,9 @@
 package io.balsa.pekko;
 
 import io.balsa.client.Connection;
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.ReaderInstance;
-import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Optional;
@@ -70,19 +70,19 @@ final class Shutdown {
                         "hand-over-balsa-reader",
                         () -> connection.isClosed()
                                 ? CompletableFuture.completedFuture(Done.done())
-                                : handOver(reader, CoordinatedShutdown.get(system)));
+                                : handOver(reader, CoordinatedShutdown.get(system), connection.runtime().direct().runtime().timers()));
         reader.whenClosed().thenRun(task::cancel);
         return reader;
     }
 
     /** A coordinated shutdown gives the handler the time of its phase. A call of {@code terminate} asks for no wait. */
-    private static CompletionStage<Done> handOver(ReaderInstance<?> reader, CoordinatedShutdown shutdown) {
+    private static CompletionStage<Done> handOver(ReaderInstance<?> reader, CoordinatedShutdown shutdown, Timers timers) {
         boolean isAbrupt =
                 shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.actorSystemTerminateReason()));
         Duration phase = Duration.ofNanos(
                 shutdown.timeout(CoordinatedShutdown.PhaseClusterShutdown()).toNanos());
         CompletionStage<?> left = isAbrupt ? reader.closeAbruptly() : reader.closeWhenDrained();
-        return TimerThread.completeAfter(
+        return timers.completeAfter(
                 left.thenApply(done -> Done.done()).toCompletableFuture(),
                 Done.done(),
                 isAbrupt ? WHEN_TERMINATED : phase.minus(BEFORE_END_OF_PHASE));

@@ -10,6 +10,7 @@ import io.balsa.client.GroupAccess;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
 import io.balsa.client.ShardVisitor;
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.reply.Alarm;
@@ -84,12 +85,12 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
                 return new BackupDownload(
                         nodes,
                         lastCopy.get().status().orElseThrow(),
-                        lastCopy.get().address());
+                        lastCopy.get().address(), Timers.OF_PROCESS);
             }
             return new BackupDownload(
                     nodes,
                     view.leading().orElseThrow(noLeader),
-                    view.leaderAddress().orElseThrow(noLeader));
+                    view.leaderAddress().orElseThrow(noLeader), Timers.OF_PROCESS);
         } catch (RefusedException | UnavailableException refused) {
             throw Failure.of(refused).withHint("client.sh diagnose shows the versions and alarms of the nodes");
         }

@@ -9,6 +9,7 @@ import io.balsa.client.Delivered;
 import io.balsa.client.GroupAccess;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.ScriptedMembers;
+import io.balsa.client.Timers;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
@@ -311,7 +312,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public Administration administration() {
-        return new Administration(new GroupAccess(this, this::survey, scripted.hasSurveys() ? Duration.ZERO : timeout));
+        return new Administration(new GroupAccess(this, this::survey, scripted.hasSurveys() ? Duration.ZERO : timeout, Timers.OF_PROCESS));
     }
 
     private CompletionStage<Map<String, Status>> survey() {

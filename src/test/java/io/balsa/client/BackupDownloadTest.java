@@ -17,17 +17,17 @@ final class BackupDownloadTest {
 
     @Test
     void anOlderLeaderIsNotAsked() {
-        assertThatThrownBy(() -> new BackupDownload(nodes, leader(Optional.empty()), "a1"))
+        assertThatThrownBy(() -> new BackupDownload(nodes, leader(Optional.empty()), "a1", Timers.OF_PROCESS))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContainingAll("too old", "--data");
     }
 
     @Test
     void aSuspendedReplicaIsNoSourceButAPoisonedOneIs() {
-        assertThatThrownBy(() -> new BackupDownload(nodes, leaderWith(Alarm.REPLICA_SUSPENDED), "a1"))
+        assertThatThrownBy(() -> new BackupDownload(nodes, leaderWith(Alarm.REPLICA_SUSPENDED), "a1", Timers.OF_PROCESS))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("differs");
-        assertThat(new BackupDownload(nodes, leaderWith(Alarm.POISON_COMMAND), "a1").isComplete())
+        assertThat(new BackupDownload(nodes, leaderWith(Alarm.POISON_COMMAND), "a1", Timers.OF_PROCESS).isComplete())
                 .isFalse();
     }
 

@@ -3,6 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.ClientSettings;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ final class CallGatheringTest {
     private final AtomicInteger called = new AtomicInteger();
     private final CompletableFuture<Integer> calledWhenWoken = new CompletableFuture<>();
     private final CompletableFuture<Void> goOn = new CompletableFuture<>();
-    private final CallGathering patient = new CallGathering(HOUR, () -> calledWhenWoken.complete(called.get()));
+    private final CallGathering patient = new CallGathering(HOUR, () -> calledWhenWoken.complete(called.get()), ClientEnvironment.REAL);
 
     @AfterEach
     void end() {
@@ -69,7 +70,7 @@ final class CallGatheringTest {
 
     /** Gives so many answers to callbacks that wait for {@link #goOn}. */
     private void answer(CallGathering gathering, int count) {
-        CallbackThread callbacks = new CallbackThread(Long.MAX_VALUE, gathering);
+        CallbackThread callbacks = new CallbackThread(Long.MAX_VALUE, gathering, ClientEnvironment.REAL);
         for (int i = 0; i < count; i++) {
             CompletableFuture<Integer> answer = new CompletableFuture<>();
             callbacks.completing(answer).thenRun(() -> {

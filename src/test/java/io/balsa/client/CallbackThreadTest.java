@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ final class CallbackThreadTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final CallbackThread callbacks =
-            new CallbackThread(10_000, new CallGathering(CallGathering.LONGEST, () -> {}));
+            new CallbackThread(10_000, new CallGathering(CallGathering.LONGEST, () -> {}, ClientEnvironment.REAL), ClientEnvironment.REAL);
 
     @Test
     void callbacksRunInTheOrderOfTheAnswersAndNotOnTheAnsweringThread() {

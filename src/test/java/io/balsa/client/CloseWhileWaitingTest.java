@@ -108,7 +108,7 @@ final class CloseWhileWaitingTest {
     void aPauseThatBeginsAfterTheEndNeedsNoFurtherCallback() {
         connection.close();
 
-        var inCallback = connection.runtime().pause(LONG).thenApply(over -> connection
+        var inCallback = connection.runtime().timers().completeAfter(new CompletableFuture<>(), null, LONG).thenApply(over -> connection
                 .runtime()
                 .isInCallback());
 

@@ -8,6 +8,7 @@ import io.balsa.client.delivery.SendQueue;
 import io.balsa.config.ClientSettings;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.schedule.FakeLeader;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -21,7 +22,7 @@ public final class FakeTransport extends UnusedTransport {
 
     private final FakeLeader leader;
     private final ScheduledThreadPoolExecutor thread = FakeLeader.newThread("client");
-    private final RequestQueue requestQueue = new RequestQueue(SETTINGS, () -> 0);
+    private final RequestQueue requestQueue = new RequestQueue(SETTINGS, ClientEnvironment.REAL);
     private final Connection connection = ConnectionRuntime.owning(this, requestQueue);
     private volatile long cutOffUntil = System.nanoTime();
 

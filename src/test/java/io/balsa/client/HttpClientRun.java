@@ -79,8 +79,9 @@ final class HttpClientRun {
         cluster = new ModelCluster(ModelCluster.Conditions.draw(random), random);
         HttpClientSettings settings =
                 SHIPPED.computeIfAbsent(cluster.urls(), urls -> HttpClientSettings.of(urls, ConfigFactory.empty()));
-        queue = new RequestQueue(settings.client(), runtime::nanos);
-        transport = new HttpTransport(settings, ModelCluster.TARGET, queue, new VirtualEnvironment(cluster, random));
+        VirtualEnvironment environment = new VirtualEnvironment(cluster, random);
+        queue = new RequestQueue(settings.client(), environment);
+        transport = new HttpTransport(settings, ModelCluster.TARGET, queue, environment);
         timeout = settings.client().timeout().toMillis();
     }
 

@@ -12,6 +12,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -72,6 +73,11 @@ public final class InMemoryMachines {
 
     public Connection connection() {
         return connection;
+    }
+
+    /** Returns a connection for sessions, which has another clock and other timers. */
+    public Connection connectionIn(ClientEnvironment environment) {
+        return ConnectionRuntime.borrowing(connection.runtime().transport(), new RequestQueue(SETTINGS, environment));
     }
 
     /** Returns a client whose stages complete on a thread for callbacks, as those of a node do. */

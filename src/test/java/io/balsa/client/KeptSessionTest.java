@@ -11,6 +11,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,10 +38,12 @@ final class KeptSessionTest {
     private static final long SHORT = 300;
 
     private final TestProbe<RaftClient.Command> client = KIT.createTestProbe();
-    private final Connection connection = ConnectionRuntime.borrowing(
-            new ActorTransport(client.getRef()),
-            new RequestQueue(
-                    new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false), System::nanoTime));
+    private final Connection connection = connection(ClientEnvironment.REAL);
+
+    private Connection connection(ClientEnvironment environment) {
+        ClientSettings settings = new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false);
+        return ActorTransport.connection(client.getRef(), new RequestQueue(settings, environment));
+    }
 
     @AfterAll
     static void stop() {
@@ -81,7 +84,7 @@ final class KeptSessionTest {
     @Test
     void itIsRenewedAsLongAsTheClusterAnswers() {
         ManualTimers timers = new ManualTimers();
-        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), 1000);
+        KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), 1000);
         for (int i = 0; i < 5; i++) {
             timers.passMillis(334);
             RaftClient.SubmitKept renewal = submitted();
@@ -97,7 +100,7 @@ final class KeptSessionTest {
     @Test
     void aSlowAnswerRenewsItFromWhenTheRenewalWasSent() {
         ManualTimers timers = new ManualTimers();
-        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(10), timers), 10_000);
+        KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(10)), 10_000);
         timers.passMillis(2800);
         RaftClient.SubmitKept renewal = submitted();
         timers.passMillis(1000);
@@ -109,7 +112,7 @@ final class KeptSessionTest {
     @Test
     void afterALongOutageARecentCopyOfTheRenewalCounts() {
         ManualTimers timers = new ManualTimers();
-        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(10), timers), 10_000);
+        KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(10)), 10_000);
         timers.passMillis(2800);
         RaftClient.SubmitKept copy = submitted();
         for (int i = 0; i < 3; i++) {
@@ -126,7 +129,7 @@ final class KeptSessionTest {
     @Test
     void aRenewalWithoutAnAnswerIsSentAgainInTime() {
         ManualTimers timers = new ManualTimers();
-        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), 1000);
+        KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), 1000);
         timers.passMillis(400);
         RaftClient.SubmitKept lost = submitted();
 
@@ -156,7 +159,7 @@ final class KeptSessionTest {
     @Test
     void aLateAnswerDoesNotReviveIt() {
         ManualTimers timers = new ManualTimers();
-        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), SHORT);
+        KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), SHORT);
         timers.passMillis(SHORT);
         RaftClient.SubmitKept renewal = submitted();
         assertThat(session.ended().toCompletableFuture()).succeedsWithin(LIMIT);
@@ -208,7 +211,7 @@ final class KeptSessionTest {
     @Test
     void renewalsOutlastARefusalOfTheClient() {
         ManualTimers timers = new ManualTimers();
-        KeptSession session = opened(KeptSession.open(connection, Duration.ofSeconds(1), timers), 1000);
+        KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), 1000);
         timers.passMillis(334);
         submitted().answer().accept(new Outcome.Refused<>(Outcome.Refusal.DENIED, "403"));
 
@@ -238,10 +241,10 @@ final class KeptSessionTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            opened(KeptSession.open(connection, Duration.ofMinutes(1), new ManualTimers()), 60_000);
+            opened(KeptSession.open(connection(new ManualTimers()), Duration.ofMinutes(1)), 60_000);
             assertThat(lines.list).isEmpty();
 
-            opened(KeptSession.open(connection, Duration.ofMinutes(2), new ManualTimers()), 60_000);
+            opened(KeptSession.open(connection(new ManualTimers()), Duration.ofMinutes(2)), 60_000);
         } finally {
             logger.detachAppender(lines);
         }

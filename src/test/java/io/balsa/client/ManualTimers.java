@@ -1,11 +1,15 @@
 package io.balsa.client;
 
+import io.balsa.threads.ClientEnvironment;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** A clock and timers that move only when the test says so. */
-final class ManualTimers implements KeptSession.Timers {
+final class ManualTimers implements ClientEnvironment {
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueMillis));
     private long nowMillis;
 
@@ -17,8 +21,10 @@ final class ManualTimers implements KeptSession.Timers {
     }
 
     @Override
-    public void after(long millis, Runnable action) {
-        timers.add(new Timer(nowMillis + millis, action));
+    public Future<?> after(Duration delay, Runnable action) {
+        FutureTask<Void> timer = new FutureTask<>(action, null);
+        timers.add(new Timer(nowMillis + delay.toMillis(), timer));
+        return timer;
     }
 
     void passMillis(long millis) {

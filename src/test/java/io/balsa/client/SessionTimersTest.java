@@ -2,8 +2,10 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +26,7 @@ final class SessionTimersTest {
                     });
             assertThat(blocked).succeedsWithin(LIMIT);
 
-            new SessionTimers().after(1, () -> fired.complete(null));
+            Future<?> unused = new Timers(ClientEnvironment.REAL).after(Duration.ofMillis(1), () -> fired.complete(null));
 
             assertThat(fired).succeedsWithin(LIMIT);
         } finally {

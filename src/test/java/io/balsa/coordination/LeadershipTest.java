@@ -3,16 +3,18 @@ package io.balsa.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.KeptSession;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /** When a term of an election ends, and when the next one begins. */
 final class LeadershipTest extends TwoPrograms {
     /** A clock that the test sets. Its timers never fire, so the session is neither renewed nor ended. */
-    private static final class StoppedTimers implements KeptSession.Timers {
+    private static final class StoppedTimers implements ClientEnvironment {
         private volatile long nanos;
 
         @Override
@@ -21,7 +23,9 @@ final class LeadershipTest extends TwoPrograms {
         }
 
         @Override
-        public void after(long millis, Runnable action) {}
+        public Future<?> after(Duration delay, Runnable action) {
+            return new CompletableFuture<Void>();
+        }
 
         void leave(KeptSession session, Duration left) {
             nanos = nanos() + session.timeLeft().minus(left).toNanos();
@@ -32,7 +36,7 @@ final class LeadershipTest extends TwoPrograms {
     void aTermEndsHalfASecondBeforeItsSession() {
         Duration timeToLive = Duration.ofMinutes(1);
         StoppedTimers timers = new StoppedTimers();
-        KeptSession session = KeptSession.open(client, timeToLive, timers)
+        KeptSession session = KeptSession.open(cluster.connectionIn(timers), timeToLive)
                 .toCompletableFuture()
                 .join();
         Context context = new Context(client, timeToLive, timeToLive);

@@ -3,6 +3,7 @@ package io.balsa.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.Survey;
+import io.balsa.client.Timers;
 import io.balsa.http.monitoring.EventRing;
 import io.balsa.http.waiting.WaitLimit;
 import io.balsa.model.EntryId;
@@ -78,7 +79,7 @@ final class BlockedJdkTimerTest {
         CompletionStage<Map<String, Status>> view = Survey.take(
                 address -> address.equals("a1") ? CompletableFuture.completedStage(status) : new CompletableFuture<>(),
                 List.of("a1", "a2"),
-                new Survey.Timeouts(Duration.ofMillis(1), Duration.ZERO));
+                new Survey.Timeouts(Duration.ofMillis(1), Duration.ZERO), Timers.OF_PROCESS);
 
         assertThat(view).succeedsWithin(LIMIT);
     }

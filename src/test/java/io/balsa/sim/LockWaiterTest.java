@@ -59,8 +59,8 @@ final class LockWaiterTest {
                 "all servers use the newest formats");
         program = new ProgramProcess(NodeId.of("program"), cluster, () -> started = true);
         cluster.until(() -> started, "the client runs");
-        holder = await(KeptSession.open(program.connection(), TIME_TO_LIVE, program));
-        waiter = await(KeptSession.open(program.connection(), TIME_TO_LIVE, program));
+        holder = await(KeptSession.open(program.connection(), TIME_TO_LIVE));
+        waiter = await(KeptSession.open(program.connection(), TIME_TO_LIVE));
         assertThat(acquire(holder).status()).isEqualTo(Status.GRANTED);
         assertThat(acquire(waiter).status()).isEqualTo(Status.WAITING);
     }

@@ -8,7 +8,6 @@ import io.balsa.protocol.Target;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,7 @@ public final class InFlightRequests {
      * The servers that may have an open request. The set saves a search through thousands of requests for each other
      * server.
      */
-    private final Set<Endpoint> used = new HashSet<>();
+    private final Set<Endpoint> used = new LinkedHashSet<>();
 
     private long requests;
 

@@ -8,6 +8,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.threads.ClientEnvironment;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -52,7 +53,7 @@ public final class Failover extends Endpoint {
 
     private final NodeSearch search;
     private final Runnable onChange;
-    private final TunnelEnvironment environment;
+    private final ClientEnvironment environment;
 
     /**
      * The requests whose answers are due, oldest first. Each has the time at which it was sent, or at which a server
@@ -95,9 +96,10 @@ public final class Failover extends Endpoint {
             Target target,
             TunnelSocket.Listener listener,
             Runnable onChange,
-            TunnelEnvironment environment) {
+            TunnelSockets sockets,
+            ClientEnvironment environment) {
         super("tunnel");
-        this.search = new NodeSearch(settings, listener, InetAddress::getAllByName, environment);
+        this.search = new NodeSearch(settings, listener, InetAddress::getAllByName, sockets, environment);
         this.target = target;
         this.onChange = onChange;
         this.environment = environment;

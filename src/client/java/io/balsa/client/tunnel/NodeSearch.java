@@ -3,6 +3,7 @@ package io.balsa.client.tunnel;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.config.HttpEndpoint;
+import io.balsa.threads.ClientEnvironment;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -50,7 +51,8 @@ final class NodeSearch {
     private final HttpClientSettings settings;
     private final TunnelSocket.Listener listener;
     private final TunnelSocket.LookUp<InetAddress[]> names;
-    private final TunnelEnvironment environment;
+    private final TunnelSockets sockets;
+    private final ClientEnvironment environment;
     private final Deque<TunnelSocket> attempts = new ArrayDeque<>();
     private final Set<TunnelSocket> running = ConcurrentHashMap.newKeySet();
     private final Map<HttpEndpoint, EndpointFailures> failures = new HashMap<>();
@@ -75,10 +77,12 @@ final class NodeSearch {
             HttpClientSettings settings,
             TunnelSocket.Listener listener,
             TunnelSocket.LookUp<InetAddress[]> names,
-            TunnelEnvironment environment) {
+            TunnelSockets sockets,
+            ClientEnvironment environment) {
         this.names = names;
         this.settings = settings;
         this.listener = listener;
+        this.sockets = sockets;
         this.environment = environment;
         this.first = environment.random().nextInt(1 << 16);
         this.firstAddress = environment.random().nextInt(1 << 16);
@@ -97,7 +101,7 @@ final class NodeSearch {
         List<HttpEndpoint> endpoints = settings.endpoints();
         HttpEndpoint endpoint = endpoints.get(Math.floorMod(first + next, endpoints.size()));
         int round = next / endpoints.size();
-        TunnelSocket socket = environment.socket(
+        TunnelSocket socket = sockets.socket(
                 endpoint,
                 settings.credentials(),
                 listener,
@@ -155,7 +159,7 @@ final class NodeSearch {
             refused = refusal().isPresent() ? Math.min(refused + 1, MOST_REFUSED) : 0;
             attempts.forEach(TunnelSocket::close);
             attempts.clear();
-            environment.endSearch(listener);
+            sockets.endSearch(listener);
             failures.clear();
             tried = 0;
             givenUp = 0;

@@ -2,41 +2,23 @@ package io.balsa.client.tunnel;
 
 import io.balsa.config.HttpEndpoint;
 import io.balsa.tls.ClientCredentials;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
-import java.util.concurrent.Future;
 
 /**
  * The connections of one client. Each of its groups has its own {@link Failover}, whose search first tries the
  * connections that exist. So all groups use one, and a group opens another only if that node does not serve it.
  */
-final class SharedConnections extends TunnelEnvironment {
-    private final TunnelEnvironment real;
+final class SharedConnections extends TunnelSockets {
+    private final TunnelSockets real;
     private final List<SharedSocket> sockets = new ArrayList<>();
 
     /** Whether the last node that has greeted knew channels. If not, no group waits for the greeting of another. */
     private volatile boolean expectsChannels = true;
 
-    SharedConnections(TunnelEnvironment real) {
+    SharedConnections(TunnelSockets real) {
         this.real = real;
-    }
-
-    @Override
-    public long nanos() {
-        return real.nanos();
-    }
-
-    @Override
-    public Future<?> after(Duration delay, Runnable task) {
-        return real.after(delay, task);
-    }
-
-    @Override
-    Random random() {
-        return real.random();
     }
 
     @Override

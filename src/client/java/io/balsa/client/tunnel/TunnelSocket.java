@@ -34,7 +34,7 @@ public abstract class TunnelSocket {
     /** Returns the address of this tunnel; empty until its name has been looked up. */
     abstract Optional<HostAddresses> dialled();
 
-    /** Returns when bytes have last arrived, by {@link TunnelEnvironment#nanos}. */
+    /** Returns when bytes have last arrived, by the clock of the client. */
     abstract long heardAt();
 
     /** Queues a frame, which is written after the next {@link #flush}. */

@@ -14,6 +14,7 @@ import io.balsa.client.NodeAdmin;
 import io.balsa.client.PerShard;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Survey;
+import io.balsa.client.Timers;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.HttpSettings;
@@ -139,7 +140,7 @@ public final class RemoteCluster implements Cluster {
     @Override
     public ClusterView view() {
         Map<String, String> members = firstMembers();
-        return ClusterView.of(members, Blocking.await(Survey.take(nodes()::status, members.values(), TIMEOUTS)));
+        return ClusterView.of(members, Blocking.await(Survey.take(nodes()::status, members.values(), TIMEOUTS, Timers.OF_PROCESS)));
     }
 
     @Override

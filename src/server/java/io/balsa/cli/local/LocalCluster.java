@@ -6,6 +6,7 @@ import io.balsa.Applied;
 import io.balsa.InternalApi;
 import io.balsa.client.Connection;
 import io.balsa.client.Survey;
+import io.balsa.client.Timers;
 import io.balsa.model.Entries;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.LogPage;
@@ -143,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private Optional<ClusterView> view() {
         CompletionStage<Map<String, Status>> answers = Survey.take(
-                connection.admin().nodes()::status, addresses().values(), new Survey.Timeouts(PAUSE, Duration.ZERO));
+                connection.admin().nodes()::status, addresses().values(), new Survey.Timeouts(PAUSE, Duration.ZERO), Timers.OF_PROCESS);
         if (!Waits.uninterruptibly(answers, SURVEY_TIMEOUT)) {
             return Optional.empty();
         }

@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.client.BackupDownload;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.RefusedException;
+import io.balsa.client.Timers;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.PekkoStages;
@@ -73,7 +74,7 @@ public record BackupRoutes(Gateway gateway) {
             return new BackupDownload(
                     nodes,
                     view.leading().orElseThrow(ClusterRoutes.noLeader(view)),
-                    view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)));
+                    view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)), Timers.OF_PROCESS);
         } catch (RefusedException tooOld) {
             throw HttpProblem.of(ProblemType.UNSUPPORTED, tooOld.getMessage());
         }

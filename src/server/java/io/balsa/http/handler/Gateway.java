@@ -9,6 +9,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.Survey;
+import io.balsa.client.Timers;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.NodeConfig;
@@ -202,7 +203,7 @@ public final class Gateway {
     /** Asks all members for their status, and combines the answers. */
     public CompletionStage<ClusterView> view() {
         return membersSoon()
-                .thenCompose(now -> ask(nodes -> Survey.take(nodes::status, new TreeMap<>(now).values(), TIMEOUTS))
+                .thenCompose(now -> ask(nodes -> Survey.take(nodes::status, new TreeMap<>(now).values(), TIMEOUTS, Timers.OF_PROCESS))
                         .thenApply(answers -> ClusterView.of(new TreeMap<>(now), answers)));
     }
 

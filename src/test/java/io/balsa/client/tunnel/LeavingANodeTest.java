@@ -33,7 +33,8 @@ final class LeavingANodeTest implements TunnelSocket.Listener {
         Random random = new Random(1);
         cluster = new ModelCluster(new ModelCluster.Conditions(3, false, 1, 1, 1, 1), random);
         HttpClientSettings settings = HttpClientSettings.of(cluster.urls(), ConfigFactory.empty());
-        failover = new Failover(settings, TARGET, this, () -> {}, new VirtualEnvironment(cluster, random));
+        VirtualEnvironment environment = new VirtualEnvironment(cluster, random);
+        failover = new Failover(settings, TARGET, this, () -> {}, environment, environment);
         passMillis(10);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.it.fixture.Ports;
+import io.balsa.threads.ClientEnvironment;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -84,7 +85,7 @@ final class NodeSearchTest implements TunnelSocket.Listener {
                 settings,
                 this,
                 host -> named.stream().map(ServerSocket::getInetAddress).toArray(InetAddress[]::new),
-                TunnelEnvironment.REAL);
+                TunnelSockets.REAL, ClientEnvironment.REAL);
         searches.add(search);
         return search;
     }

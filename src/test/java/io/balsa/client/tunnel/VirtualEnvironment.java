@@ -2,6 +2,7 @@ package io.balsa.client.tunnel;
 
 import io.balsa.config.HttpEndpoint;
 import io.balsa.sim.runtime.SimRuntime;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.tls.ClientCredentials;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 
 /** Connects a client to a {@link ModelCluster} in virtual time. Frames are delayed, and keep their order. */
-public final class VirtualEnvironment extends TunnelEnvironment {
+public final class VirtualEnvironment extends TunnelSockets implements ClientEnvironment {
     private final SimRuntime runtime = SimRuntime.current();
     private final ModelCluster cluster;
     private final Random random;
@@ -41,7 +42,7 @@ public final class VirtualEnvironment extends TunnelEnvironment {
     }
 
     @Override
-    Random random() {
+    public Random random() {
         return random;
     }
 

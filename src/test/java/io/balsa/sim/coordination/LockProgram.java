@@ -82,7 +82,7 @@ final class LockProgram extends ClientProgram {
         Duration timeToLive = Duration.ofMillis(1000 + random().nextInt(1000));
         process()
                 .await(
-                        KeptSession.open(process().connection(), timeToLive, process()),
+                        KeptSession.open(process().connection(), timeToLive),
                         this::use,
                         () -> later(this::openSession));
     }

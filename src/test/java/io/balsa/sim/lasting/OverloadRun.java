@@ -84,7 +84,7 @@ final class OverloadRun {
 
     private void keepSession(int position) {
         ProgramProcess program = programs.get(position);
-        program.await(KeptSession.open(program.connection(), TIME_TO_LIVE, program), sessions::add, () -> {});
+        program.await(KeptSession.open(program.connection(), TIME_TO_LIVE), sessions::add, () -> {});
     }
 
     private void offer(ProgramProcess program) {

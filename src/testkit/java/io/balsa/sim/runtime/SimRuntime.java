@@ -182,6 +182,11 @@ public final class SimRuntime {
         after(slowestBackground == 0 ? 0 : random.nextLong(slowestBackground), () -> ready.add(task));
     }
 
+    /** Makes a task of a process ready. It waits while that process is paused, and is dropped if it is dead. */
+    public void executeIn(SimProcess process, Runnable work) {
+        execute(new BackgroundTask(new ActorState(process), work));
+    }
+
     /** Returns how many timers actors have started, whether or not they have fired. */
     public long actorTimers() {
         return actorTimers;

@@ -5,22 +5,23 @@ import io.balsa.client.link.Dialer;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
-import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
+import io.balsa.protocol.Subscription;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.network.SimNetwork.Transmission;
 import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.runtime.SimProcess;
-import io.balsa.sim.runtime.SimSystem;
+import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -33,90 +34,51 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class SimDialer implements Dialer {
     private final NodeId id;
     private final SimEnvironment environment;
-    private final List<SimServer> servers;
-    private final Map<NodeId, Forwarders> forwarders = new HashMap<>();
+    private final Function<String, Receiver> receivers;
+    private final Map<Forwarded, ActorRef<?>> forwarders = new HashMap<>();
+
+    /** The node at an address, and what it does with a message that arrives for that address. */
+    public record Receiver(NodeId id, Consumer<RaftMessage> receive) {}
+
+    /** An actor, and the route over which messages must reach it. */
+    private record Forwarded(ActorRef<?> actor, SimRoute route, boolean large) {}
 
     public SimDialer(NodeId id, SimEnvironment environment, Collection<? extends SimServer> servers) {
+        this(id, environment, address -> servers.stream()
+                .filter(server -> SimEnvironment.address(server.id()).equals(address))
+                .map(server -> new Receiver(server.id(), server::receive))
+                .findFirst()
+                .orElseThrow());
+    }
+
+    public SimDialer(NodeId id, SimEnvironment environment, Function<String, Receiver> receivers) {
         this.id = id;
         this.environment = environment;
-        this.servers = List.copyOf(servers);
-        servers.forEach(server -> forwarders.put(server.id(), new Forwarders(new SimRoute(server.id(), id))));
+        this.receivers = receivers;
     }
 
     @Override
     public Link dial(String address, ActorContext<?> context) {
-        SimServer server = servers.stream()
-                .filter(candidate -> SimEnvironment.address(candidate.id()).equals(address))
-                .findFirst()
-                .orElseThrow();
-        return new Directed(server, SimProcess.of(context.getSelf().path()));
+        return new Directed(receivers.apply(address), context);
     }
 
     /** Asks a server to take a snapshot now, and ignores its answer. */
     public void triggerSnapshot(SimServer server) {
         ActorRef<AdminReply> nobody = environment.system().actors().ignoreRef();
-        new Directed(server, SimProcess.NONE).tell(new AdminRequest.TriggerSnapshot(SimEnvironment.TARGET, 1, nobody));
-    }
-
-    /** The actors that forward the replies of one server, and the references that these are for. */
-    private final class Forwarders {
-        private final SimRoute route;
-        private ActorRef<ClientReply> small;
-        private ActorRef<ClientReply> bulk;
-        private ActorRef<AdminReply> admin;
-        private Client client;
-        private ActorRef<AdminReply> adminClient;
-
-        Forwarders(SimRoute route) {
-            this.route = route;
-            SimSystem system = environment.system();
-            String name = id.name();
-            system.boot(
-                    name,
-                    process -> forward(
-                            ClientReply.class, false, reply -> client.ref().tell(reply)),
-                    ref -> small = ref);
-            system.boot(
-                    name,
-                    process -> forward(
-                            ClientReply.class, true, reply -> client.bulk().tell(reply)),
-                    ref -> bulk = ref);
-            system.boot(
-                    name,
-                    process -> forward(AdminReply.class, true, reply -> adminClient.tell(reply)),
-                    ref -> admin = ref);
-        }
-
-        private <T> Behavior<T> forward(Class<T> kind, boolean large, Consumer<T> arrive) {
-            return Behaviors.receive((same, reply) -> {
-                Transmission transmission = new Transmission(route, reply, large);
-                environment.network().send(SimProcess.NONE, transmission, arrived -> arrive.accept(kind.cast(arrived)));
-                return Behaviors.same();
-            });
-        }
-
-        Client replace(Client real) {
-            client = real;
-            return new Client(small, bulk);
-        }
-
-        ActorRef<AdminReply> replace(ActorRef<AdminReply> real) {
-            adminClient = real;
-            return admin;
-        }
-
-        boolean areReady() {
-            return small != null && bulk != null && admin != null;
-        }
+        RaftMessage request = new AdminRequest.TriggerSnapshot(SimEnvironment.TARGET, 1, nobody);
+        Transmission transmission = new Transmission(new SimRoute(id, server.id()), request, false);
+        environment.network().send(SimProcess.NONE, transmission, server::receive);
     }
 
     private final class Directed implements Link {
-        private final SimServer server;
+        private final Receiver receiver;
+        private final ActorContext<?> client;
         private final SimProcess process;
 
-        Directed(SimServer server, SimProcess process) {
-            this.server = server;
-            this.process = process;
+        Directed(Receiver receiver, ActorContext<?> client) {
+            this.receiver = receiver;
+            this.client = client;
+            this.process = SimProcess.of(client.getSelf().path());
         }
 
         @Override
@@ -130,56 +92,64 @@ public final class SimDialer implements Dialer {
         }
 
         private void send(RaftMessage message, boolean large) {
-            Forwarders replyTo = forwarders.get(server.id());
-            if (replyTo.areReady()) {
-                Transmission transmission =
-                        new Transmission(new SimRoute(id, server.id()), withForwarders(message, replyTo), large);
-                environment.network().send(process, transmission, server::receive);
+            Object request = withForwarders(message, new SimRoute(receiver.id(), id), client);
+            Transmission transmission = new Transmission(new SimRoute(id, receiver.id()), request, large);
+            environment.network().send(process, transmission, arrived -> receiver.receive().accept((RaftMessage) arrived));
+        }
+    }
+
+    /** Returns a message in which each reference is that of a forwarder over the route back to its sender. */
+    private Object withForwarders(Object message, SimRoute back, ActorContext<?> parent) {
+        if (message instanceof Client client) {
+            return new Client(
+                    forwarder(new Forwarded(client.ref(), back, false), parent),
+                    forwarder(new Forwarded(client.bulk(), back, true), parent));
+        } else if (message instanceof ActorRef<?> actor) {
+            return forwarder(new Forwarded(actor, back, true), parent);
+        } else if (message instanceof RaftMessage
+                || message instanceof Subscription.Deliver
+                || message instanceof Subscription.Processed) {
+            return copy(message, part -> withForwarders(part, back, parent));
+        }
+        return message;
+    }
+
+    private static Object copy(Object message, UnaryOperator<Object> change) {
+        RecordComponent[] components = message.getClass().getRecordComponents();
+        Class<?>[] types = new Class<?>[components.length];
+        Object[] values = new Object[components.length];
+        try {
+            for (int i = 0; i < components.length; i++) {
+                types[i] = components[i].getType();
+                values[i] = change.apply(components[i].getAccessor().invoke(message));
             }
+            return message.getClass().getConstructor(types).newInstance(values);
+        } catch (ReflectiveOperationException failure) {
+            throw new IllegalArgumentException("no client of a run sends " + message, failure);
         }
     }
 
-    private static RaftMessage withForwarders(RaftMessage message, Forwarders to) {
-        if (message instanceof ClientRequest.Submit submit) {
-            return new ClientRequest.Submit(
-                    submit.target(),
-                    submit.request(),
-                    to.replace(submit.client()),
-                    submit.session(),
-                    submit.firstSequence(),
-                    submit.firstUnacknowledged(),
-                    submit.commands(),
-                    submit.timeoutMillis());
-        } else if (message instanceof ClientRequest.Query query) {
-            return withClient(query, to.replace(query.client()));
-        } else if (message instanceof ClientRequest.OpenSession open) {
-            return new ClientRequest.OpenSession(
-                    open.target(),
-                    open.request(),
-                    to.replace(open.client()),
-                    open.expireAfterMillis(),
-                    open.timeoutMillis());
-        } else if (message instanceof ClientRequest.CloseSession close) {
-            Client client = to.replace(close.client());
-            return new ClientRequest.CloseSession(close.target(), close.request(), client, close.session());
-        } else if (message instanceof AdminRequest.GetStatus status) {
-            return new AdminRequest.GetStatus(status.target(), status.request(), to.replace(status.replyTo()));
-        } else if (message instanceof AdminRequest.TriggerSnapshot ask) {
-            return new AdminRequest.TriggerSnapshot(ask.target(), ask.request(), to.replace(ask.replyTo()));
-        }
-        throw new IllegalArgumentException("no client of a run sends " + message);
+    private <T> ActorRef<T> forwarder(Forwarded target, ActorContext<?> parent) {
+        return forwarders
+                .computeIfAbsent(target, first -> parent.spawnAnonymous(forward(target)))
+                .unsafeUpcast();
     }
 
-    private static ClientRequest.Query withClient(ClientRequest.Query query, Client client) {
-        return new ClientRequest.Query(
-                query.target(),
-                query.request(),
-                client,
-                query.consistency(),
-                query.maxAgeMillis(),
-                query.queries(),
-                query.waitMillis(),
-                query.timeoutMillis(),
-                query.marksAllShards());
+    /** A forwarder ends with its actor, because a server may watch it in place of that actor. */
+    private Behavior<Object> forward(Forwarded target) {
+        SimRoute back = new SimRoute(target.route().to(), target.route().from());
+        ActorRef<Object> actor = target.actor().unsafeUpcast();
+        return Behaviors.setup(context -> {
+            context.watch(actor);
+            return Behaviors.receive(Object.class)
+                    .onAnyMessage(message -> {
+                        Object sent = withForwarders(message, back, context);
+                        Transmission transmission = new Transmission(target.route(), sent, target.large());
+                        environment.network().send(SimProcess.NONE, transmission, actor::tell);
+                        return Behaviors.same();
+                    })
+                    .onSignal(Terminated.class, ended -> Behaviors.stopped())
+                    .build();
+        });
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.coordination;
+package io.balsa.threads;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,30 @@
+package io.balsa.client.tunnel;
+
+import io.balsa.InternalApi;
+import io.balsa.config.HttpEndpoint;
+import io.balsa.tls.ClientCredentials;
+
+/** Creates the sockets of a client on HTTP. A simulation has its own. */
+@InternalApi
+public class TunnelSockets {
+    public static final TunnelSockets REAL = new TunnelSockets();
+
+    TunnelSockets() {}
+
+    /** Returns a socket that is not open yet. */
+    TunnelSocket socket(
+            HttpEndpoint endpoint,
+            ClientCredentials credentials,
+            TunnelSocket.Listener listener,
+            TunnelSocket.LookUp<HostAddresses> choice) {
+        return new TcpTunnelSocket(endpoint, credentials, listener, choice);
+    }
+
+    /** Says that the search of this listener has ended. */
+    void endSearch(TunnelSocket.Listener listener) {}
+
+    /** Returns the same for one client, whose groups then share their connections. */
+    public TunnelSockets sharingConnections() {
+        return new SharedConnections(this);
+    }
+}
