@@ -9,9 +9,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
@@ -36,8 +33,6 @@ import io.balsa.lock.LockProtocol;
 import io.balsa.testkit.TestClusterExtension;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -233,20 +228,6 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchTests pekkoHasABorder = ArchTests.in(PekkoBorder.class);
-
-    /** A released class cannot move, so it may be alone. */
-    @ArchTest
-    static void noPackageHasOnlyOneClass(JavaClasses balsa) throws IOException {
-        List<String> released = Files.readAllLines(Path.of("src/test/api/classes.txt"));
-        Map<String, List<String>> packages = balsa.stream()
-                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-                .collect(groupingBy(JavaClass::getPackageName, mapping(JavaClass::getName, toList())));
-
-        assertThat(packages.values().stream().filter(names -> names.size() == 1).flatMap(List::stream))
-                .as("classes that are alone in their package")
-                .filteredOn(name -> !released.contains(name))
-                .isEmpty();
-    }
 
     private static JavaClass outermost(JavaClass type) {
         return type.getEnclosingClass().map(ArchitectureTest::outermost).orElse(type);

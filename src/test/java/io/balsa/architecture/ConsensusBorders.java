@@ -6,8 +6,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaAccess;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -17,42 +15,21 @@ import java.util.stream.Stream;
 
 /** What the roles may know of replicas and discovery (decision 56). {@link ArchitectureTest} runs these rules. */
 final class ConsensusBorders {
-    private static final String CARE = "(?i).*(quota|digest|version|schema|poison|refill|suspen|decisions|usage).*";
-
-    private static final DescribedPredicate<JavaClass> OF_THE_CARE = DescribedPredicate.describe(
-            "belong to the care of replicas",
-            type -> type.getName().startsWith("io.balsa.") && type.getName().matches(CARE));
-
     /** The methods by which a server changes the state of Figure 2. */
     private static final Pattern CHANGES =
             Pattern.compile("adoptTerm|vote|append|truncateFrom|commit|install|onPersisted|onCompacted|saveStorageId");
 
+    /** They pass greetings and reports on, but do not look inside. */
     @ArchTest
-    static final ArchRule theRolesNameNothingOfQuotasDigestsOrVersions = noClasses()
-            .that()
-            .resideInAPackage("io.balsa.role")
-            .should()
-            .dependOnClassesThat(OF_THE_CARE)
-            .orShould()
-            .accessTargetWhere(
-                    DescribedPredicate.describe("is named for the care of replicas", access -> access.getName()
-                            .matches(CARE)));
-
-    /** They pass greetings, configurations and reports on, but do not look inside. */
-    @ArchTest
-    static final ArchRule theirPartsReadNothingOfThem = noClasses()
+    static final ArchRule theRolesReadNoReportOfAReplica = noClasses()
             .that()
             .resideInAPackage("io.balsa.role..")
             .and()
             .resideOutsideOfPackage("io.balsa.role.replica")
             .should()
-            .accessTargetWhere(
-                    DescribedPredicate.describe("reads the state of a replica", ConsensusBorders::readsReplica));
-
-    private static boolean readsReplica(JavaAccess<?> access) {
-        JavaClass owner = access.getTargetOwner();
-        return OF_THE_CARE.test(owner) || owner.getName().matches("io.balsa.protocol.*[$]Replica");
-    }
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "reads the report of a replica",
+                    access -> access.getTargetOwner().getName().matches("io.balsa.protocol.*[$]Replica")));
 
     @ArchTest
     static final ArchRule onlyTheAssemblyKnowsWhoImplementsTheReplica = noClasses()

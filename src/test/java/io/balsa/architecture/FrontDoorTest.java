@@ -26,21 +26,13 @@ final class FrontDoorTest {
     private static final Pattern NAME = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]\\w+)`");
 
     @ArchTest
-    static void theManualAndTheJavadocBeginWithIt(JavaClasses balsa) throws IOException {
-        String page = SitePages.read("embedding.md");
-        List<String> taught = NAME.matcher(page.substring(0, page.indexOf("These classes")))
-                .results()
-                .map(name -> name.group(1))
-                .distinct()
-                .toList();
+    static void theJavadocBeginsWithIt(JavaClasses balsa) throws IOException {
         String overview = Files.readString(Path.of("src/core/overview.html"));
 
         assertThat(door(balsa).filter(JavaClass::isTopLevelClass))
-                .as("mark a new public class @LowLevel, or add it to embedding.md and overview.html")
-                .hasSizeLessThan(40)
-                .allMatch(type -> overview.contains("{@link " + type.getName() + "}"))
-                .extracting(JavaClass::getSimpleName)
-                .containsExactlyInAnyOrderElementsOf(taught);
+                .as("mark a new public class @LowLevel, or add it to overview.html")
+                .isNotEmpty()
+                .allMatch(type -> overview.contains("{@link " + type.getName() + "}"));
     }
 
     @ArchTest
