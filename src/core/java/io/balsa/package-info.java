@@ -92,6 +92,7 @@
  *   an idle shard stops its timers              role.admission.Vouching, shard.Pulses
  *   a member moves to another address           role.peer.MemberAddresses; role.membership.Reconfiguration records it
  *   timeouts grow on a slow host                role.peer.LinkDelay measures, role.time.ElectionTimeout follows
+ *   when the next heartbeat is due              role.time.Pace
  *   a program changes members or the leader     client.Admin
  *   a learner joins and gets its vote           role.membership.Reconfiguration; role.membership.CatchUp says when it
  *                                               has caught up, model.Configuration#isLearner identifies it

@@ -97,7 +97,7 @@ final class Server {
         environment.observer().recovered(new NodeInspection(node, view::role));
         vouching.review();
         showPosition();
-        node.clock().hellos().start(() -> vouching.coversAllPeers() ? strain() : Pace.Strain.NONE);
+        node.clock().hellos().start(this::strain);
         greet();
         node.recorder().started(node.configuration());
         return node.recorder().observe(Follower.started(this), vouching::beforeMessage, this::afterMessage);

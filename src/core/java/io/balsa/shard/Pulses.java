@@ -57,10 +57,9 @@ final class Pulses {
         this.node = node;
         this.context = context;
         this.shards = shards;
-        Settings.Timing timing = node.settings().timing();
         this.pace = new Pace(
-                timing,
-                timing.heartbeat(),
+                node.settings().timing(),
+                Local.Tick.HEARTBEAT,
                 () -> new Pace.Strain(isShortOfCpu() ? majorityDelay : 0, true),
                 node.nanos().getAsLong());
     }

@@ -2,6 +2,7 @@ package io.balsa.role.time;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings.Timing;
+import io.balsa.protocol.Local.Tick;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -31,6 +32,7 @@ public final class Pace {
     private static final int SLOWEST_UNANNOUNCED = 4;
 
     private final Timing timing;
+    private final Tick work;
     private final long configured;
     private final Supplier<Strain> strain;
     private long since;
@@ -47,10 +49,15 @@ public final class Pace {
         public static final Strain NONE = new Strain(0, false);
     }
 
-    /** The first work is due after the configured interval. */
-    public Pace(Timing timing, Duration configured, Supplier<Strain> strain, long now) {
+    /**
+     * The first work is due after the configured interval.
+     *
+     * @param work {@code HELLO}, or {@code HEARTBEAT} for heartbeats and pulses
+     */
+    public Pace(Timing timing, Tick work, Supplier<Strain> strain, long now) {
         this.timing = timing;
-        this.configured = configured.toNanos();
+        this.work = work;
+        this.configured = (work == Tick.HELLO ? timing.hello() : timing.heartbeat()).toNanos();
         this.strain = strain;
         this.since = now;
         this.span = this.configured;
@@ -104,19 +111,22 @@ public final class Pace {
         return span;
     }
 
+    /** No timer waits for the hello messages that pulses have replaced, so these follow the delay without a limit. */
     private long interval() {
         Strain now = strain.get();
-        return intervalFor(
-                timing,
-                configured,
-                now.isAnnounced() ? now.delay() : Math.min(now.delay(), SLOWEST_UNANNOUNCED * configured));
+        if (work == Tick.HELLO) {
+            return now.isAnnounced() ? configured * (1 + now.delay() / configured) : configured;
+        }
+        return heartbeatInterval(
+                timing, now.isAnnounced() ? now.delay() : Math.min(now.delay(), SLOWEST_UNANNOUNCED * configured));
     }
 
     /**
      * Rounds a delay up to whole configured intervals. The result stays within half of the {@link ElectionTimeout}, so
      * a heartbeat that is late by that delay still comes in time.
      */
-    private static long intervalFor(Timing timing, long configured, long delay) {
+    private static long heartbeatInterval(Timing timing, long delay) {
+        long configured = timing.heartbeat().toNanos();
         long wanted =
                 Math.min(delay + configured - 1, SLOWEST * timing.electionMin().toNanos());
         long allowed = ElectionTimeout.forDelay(timing, delay).min().toNanos() / 2;
@@ -128,8 +138,8 @@ public final class Pace {
      * longer interval, but still warns before the election timeout.
      */
     public static Duration lateAfter(Timing timing, long delay) {
-        long heartbeat = timing.heartbeat().toNanos();
-        Duration allowed = timing.lateAfter().plusNanos(intervalFor(timing, heartbeat, delay) - heartbeat);
+        Duration allowed =
+                timing.lateAfter().plusNanos(heartbeatInterval(timing, delay)).minus(timing.heartbeat());
         Duration latest =
                 ElectionTimeout.forDelay(timing, delay).min().multipliedBy(4).dividedBy(5);
         return allowed.compareTo(latest) < 0 ? allowed : latest;

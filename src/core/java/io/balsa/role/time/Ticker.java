@@ -35,8 +35,7 @@ public final class Ticker {
     }
 
     public void start(Supplier<Pace.Strain> strain) {
-        Duration interval = tick == Tick.HELLO ? timing.hello() : timing.heartbeat();
-        pace = Optional.of(new Pace(timing, interval, strain, nanos.getAsLong()));
+        pace = Optional.of(new Pace(timing, tick, strain, nanos.getAsLong()));
         arm();
     }
 

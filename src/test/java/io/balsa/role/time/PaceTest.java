@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.Settings.Timing;
+import io.balsa.protocol.Local.Tick;
 import io.balsa.sim.fixture.ShippedTimings;
 import io.balsa.sim.server.SimSettings;
 import java.time.Duration;
@@ -42,6 +43,18 @@ final class PaceTest {
 
         assertThat(tickWhenDue(0))
                 .isStrictlyBetween(HEARTBEAT, TIMING.electionMin().toNanos());
+    }
+
+    @Test
+    void helloMessagesSlowDownOnlyWherePulsesMeasureTheDelay() {
+        long delay = Duration.ofSeconds(5).toNanos();
+        pace = new Pace(TIMING, Tick.HELLO, () -> strain, now);
+
+        strain = new Pace.Strain(delay, false);
+        assertThat(tickWhenDue(0)).isEqualTo(TIMING.hello().toNanos());
+
+        strain = new Pace.Strain(delay, true);
+        assertThat(tickWhenDue(0)).isGreaterThanOrEqualTo(delay);
     }
 
     @Test
@@ -94,7 +107,7 @@ final class PaceTest {
     }
 
     private Pace paceOf(Timing timing) {
-        return new Pace(timing, timing.heartbeat(), () -> strain, now);
+        return new Pace(timing, Tick.HEARTBEAT, () -> strain, now);
     }
 
     /** Does the next work so late, and returns the time until the one after it. */
