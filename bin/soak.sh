@@ -84,6 +84,8 @@ seeds() {
     longer ShardSeedsTest sim.shards=500
     longer IdleSeedsTest sim.idle=1000
     longer ResetSeedsTest sim.resets=1000
+    longer DeafLeaderSeedsTest sim.deaf=500
+    longer StarvedShardsSeedsTest sim.starved=200
     longer SharedQuotaTest sim.quotas=100
     longer GrowingShardsSeedsTest sim.growth=500
     longer JournalSeedsTest sim.journal=200
