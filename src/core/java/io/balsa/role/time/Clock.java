@@ -153,13 +153,20 @@ public final class Clock {
         timeout = ElectionTimeout.forDelay(timing, Math.max(delay, backoff));
     }
 
-    /** Stretches or shortens a running election timer by the factor by which the timeout has changed. */
+    /**
+     * Stretches or shortens a running election timer by the factor by which the timeout has changed. A timer that has
+     * fired and is still due keeps its tick: on a starved server, each new one would wait for the whole mailbox again.
+     */
     private void rescaleElection() {
         if (timers.isTimerActive(Tick.ELECTION)) {
+            boolean hasFired = now() - electionDue >= 0;
             double factor = (double) timeout.min().toNanos() / (double) armedWith.toNanos();
             electionDue = armedAt + Math.round((double) (electionDue - armedAt) * factor);
             armedWith = timeout.min();
-            timers.startSingleTimer(Tick.ELECTION, Tick.ELECTION, Duration.ofNanos(Math.max(0, electionDue - now())));
+            long left = Math.max(0, electionDue - now());
+            if (left > 0 || !hasFired) {
+                timers.startSingleTimer(Tick.ELECTION, Tick.ELECTION, Duration.ofNanos(left));
+            }
         }
     }
 
