@@ -66,7 +66,8 @@ public final class Proposals {
         List<Pending.Batch> committed = pending.takeUpTo(index);
         // Entries of earlier terms were counted by the leaders that created them.
         node.measures().committedEntries(index - Math.max(node.commitIndex(), log.firstOfTerm() - 1));
-        long now = committed.isEmpty() ? 0 : node.clock().now();
+        long now = node.clock().now();
+        backlog.advance(index, node.commitQueue().applied(), now); // their wait for the state machine begins now
         committed.forEach(batch -> node.measures().committed(now - batch.since()));
         return committed;
     }
