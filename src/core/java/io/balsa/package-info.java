@@ -176,6 +176,7 @@
  *                                               role.RaftNode opens the disk and spawns the actors
  *   which threads exist, and what runs on them  the table in src/site/markdown/architecture.md#threads
  *   a program's code is called                  client.CallbackThread (stages), coordination.Listeners (listeners)
+ *   the client's clock, timers and retries      client.Timers, over a threads.ClientEnvironment
  *   TLS identity: a certificate names a node    tls.CertificateIdentity reads the name,
  *                                               tls.VerifiedAddresses#verify binds it to an address
  *   a peer's message is refused                 role.admission.PeerAdmission: other cluster, other data folder, or

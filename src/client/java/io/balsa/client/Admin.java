@@ -36,7 +36,10 @@ public final class Admin {
         this.connection = connection;
         ConnectionRuntime runtime = connection.runtime();
         this.administration = new Administration(new GroupAccess(
-                new ConnectionNodeAdmin(runtime.direct()), () -> runtime.survey(TIMEOUTS), connection.timeout(), runtime.direct().runtime().timers()));
+                new ConnectionNodeAdmin(runtime.direct()),
+                () -> runtime.survey(TIMEOUTS),
+                connection.timeout(),
+                runtime.direct().runtime().timers()));
     }
 
     /** Asks all members for their status. Fails only when none of them answers. */

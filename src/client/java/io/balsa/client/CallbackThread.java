@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +42,9 @@ final class CallbackThread {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
     private static final int MOST_BLOCKED = 100;
 
+    /** How often a result may pass this thread on its way to the program, as that of a set does. */
+    private static final int MOST_HOPS = 4;
+
     /** The bytes of memory that a waiting answer takes in addition to its content. */
     private static final int OVERHEAD = 128;
 
@@ -54,8 +58,8 @@ final class CallbackThread {
     private final Deque<Answer<?>> waiting = new ArrayDeque<>();
     private volatile long waitingBytes;
 
-    /** The calls of subscribers that are running, each on its own thread. */
-    private final Map<Thread, CompletableFuture<Void>> calls = new ConcurrentHashMap<>();
+    /** The calls of the program's code that run on threads of their own, each with its thread once it has begun. */
+    private final Map<CompletableFuture<Void>, Optional<Thread>> calls = new ConcurrentHashMap<>();
 
     /** The turn that takes the waiting answers; null while there are none. */
     private Turn turn;
@@ -219,12 +223,20 @@ final class CallbackThread {
 
     /** Wraps a subscriber that runs on another thread, so that {@link #awaitCallbacks} waits for its calls too. */
     <T> Consumer<T> awaited(Consumer<T> subscriber) {
-        return value -> {
-            calls.put(Thread.currentThread(), new CompletableFuture<>());
+        return value -> awaited(() -> subscriber.accept(value)).run();
+    }
+
+    /** Does the same for a task, from now on until it has run. */
+    Runnable awaited(Runnable task) {
+        CompletableFuture<Void> returned = new CompletableFuture<>();
+        calls.put(returned, Optional.empty());
+        return () -> {
+            calls.put(returned, Optional.of(Thread.currentThread()));
             try {
-                subscriber.accept(value);
+                task.run();
             } finally {
-                calls.remove(Thread.currentThread()).complete(null);
+                calls.remove(returned);
+                returned.complete(null);
             }
         };
     }
@@ -239,15 +251,14 @@ final class CallbackThread {
     }
 
     /**
-     * Waits until the callbacks of all answers so far, and all running subscribers, have returned. If the caller is
+     * Waits until the callbacks of all answers so far, and all awaited calls, have returned. If the caller is
      * itself one of them, it does not wait for itself.
      */
     void awaitCallbacks(Duration limit) {
-        Stream<CompletionStage<?>> answers =
-                isCurrentThread() ? Stream.empty() : Stream.of(completing(CompletableFuture.completedFuture(null)));
+        Stream<CompletionStage<?>> answers = isCurrentThread() ? Stream.empty() : Stream.of(drained(MOST_HOPS));
         Stream<CompletableFuture<Void>> subscribers = calls.entrySet().stream()
-                .filter(call -> !call.getKey().equals(Thread.currentThread()))
-                .map(Map.Entry::getValue);
+                .filter(call -> !call.getValue().equals(Optional.of(Thread.currentThread())))
+                .map(Map.Entry::getKey);
         Waits.uninterruptibly(
                 CompletableFuture.allOf(Stream.concat(answers, subscribers)
                         .map(CompletionStage::toCompletableFuture)
@@ -258,6 +269,13 @@ final class CallbackThread {
                 checking = false;
             }
         }
+    }
+
+    /** Completes after the waiting answers, and after those that their callbacks add. */
+    private CompletionStage<Void> drained(int hops) {
+        CompletableFuture<Void> behind = new CompletableFuture<>();
+        execute(() -> behind.complete(null));
+        return behind.thenCompose(reached -> hops > 1 && waitingBytes > 0 ? drained(hops - 1) : behind);
     }
 
     private void add(Answer<?> answer) {

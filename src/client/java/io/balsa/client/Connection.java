@@ -14,6 +14,7 @@ import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -86,7 +87,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         }
         ModulePath.warnForClient();
         HttpClientSettings settings = HttpClientSettings.of(complete);
-        return HttpTransport.open(settings, new Target(settings.clusterId(), settings.group()));
+        return HttpTransport.open(settings, new Target(settings.clusterId(), settings.group()), ClientEnvironment.REAL);
     }
 
     /**
@@ -105,7 +106,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
             return Transport.Actors.find().open(endpoints, target, configuration);
         }
         ModulePath.warnForClient();
-        return HttpTransport.open(HttpClientSettings.of(endpoints, configuration), target);
+        return HttpTransport.open(HttpClientSettings.of(endpoints, configuration), target, ClientEnvironment.REAL);
     }
 
     @Override
@@ -225,8 +226,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /**
      * Closes the client. Waits up to half a second for outstanding answers, after which those requests fail.
      * Subscriptions end, and the session is closed. Then waits up to five seconds for the client's threads, and two for
-     * the last callbacks. If the caller has started the client, it keeps running, and requests without an answer fail
-     * immediately.
+     * the last callbacks, so that no stage is pending afterwards. If the caller has started the client, it keeps
+     * running, and requests without an answer fail immediately.
      */
     @Override
     public void close() {

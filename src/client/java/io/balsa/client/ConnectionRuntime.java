@@ -38,10 +38,7 @@ public final class ConnectionRuntime {
     private final PendingFutures futures;
     private final Transport transport;
 
-    /**
-     * Present in a connection from {@link #share}. It holds the sessions and subscriptions that end when that
-     * connection is closed.
-     */
+    /** Present in a connection from {@link #share}. It holds what ends when that connection is closed. */
     private final Optional<PendingFutures> shared;
 
     /** Empty when stages complete on the client's own thread. */
@@ -68,7 +65,9 @@ public final class ConnectionRuntime {
         this.callbacks = callbacks;
         this.shards = shards;
         this.timers = new Timers(
-                environment(), lifetime(), callbacks.<Executor>map(thread -> thread::execute).orElse(Runnable::run));
+                environment(),
+                lifetime(),
+                callbacks.<Executor>map(thread -> thread::execute).orElse(Runnable::run));
         this.connection = new Connection(this);
         this.direct = callbacks.isEmpty() ? connection : newConnection(shared, Optional.empty());
     }
@@ -100,7 +99,8 @@ public final class ConnectionRuntime {
     /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
     public Connection forProgram() {
         requestQueue.outages().logAs(shard().map(group -> "the shard " + group).orElse("the cluster"));
-        CallbackThread thread = new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering(), environment());
+        CallbackThread thread =
+                new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering(), environment());
         return newConnection(shared, Optional.of(thread));
     }
 
@@ -113,8 +113,8 @@ public final class ConnectionRuntime {
     }
 
     /**
-     * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s and
-     * subscriptions. Its requests under way go on.
+     * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s, its
+     * subscriptions, and all else that waits. Only its ordinary commands and queries under way go on.
      */
     public Connection share() {
         PendingFutures own = new PendingFutures();
@@ -162,9 +162,10 @@ public final class ConnectionRuntime {
         return timers;
     }
 
-    /** Returns the timers of the client, which go on when a connection from {@link #share} is closed. */
-    Timers timersOfClient() {
-        return new Timers(environment(), futures, Runnable::run);
+    /** Runs callbacks of the program on a thread of their own. {@link Connection#close} waits for them too. */
+    public void executeAlone(Runnable task) {
+        Runnable awaited = callbacks.map(thread -> thread.awaited(task)).orElse(task);
+        environment().callbacks().execute(awaited);
     }
 
     /** Returns whether the calling thread runs a callback of a stage of this connection. */
@@ -180,7 +181,9 @@ public final class ConnectionRuntime {
                 delivered -> Optional.of(delivered).filter(any -> !isClosed()).ifPresent(subscriber);
         Consumer<Delivered> awaited =
                 callbacks.map(thread -> thread.awaited(whileOpen)).orElse(whileOpen);
-        return sendHarmless(ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended, environment())));
+        return beginForProgram(() -> this.<Void>send(
+                ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended, environment())),
+                reason -> isClosedInOrder() ? new Outcome.Done<>(null) : new Outcome.Unavailable<>(reason)));
     }
 
     /** Implements {@link Connection#shards}. */
@@ -230,26 +233,26 @@ public final class ConnectionRuntime {
     void close() {
         if (shared.isPresent()) {
             shared.get().close(requestQueue.closedReason());
-            return;
+        } else {
+            requestQueue.beginOrderlyClose();
+            closeShards();
+            transport.stop();
+            endRequests();
         }
-        requestQueue.beginOrderlyClose();
-        closeShards();
-        transport.stop();
-        endRequests();
         callbacks.ifPresent(thread -> {
             long end = timers.deadline(CALLBACKS_TIMEOUT);
             thread.awaitCallbacks(CALLBACKS_TIMEOUT);
-            shards.all().forEach(shard -> shard.callbacks
-                    .orElseThrow()
-                    .awaitCallbacks(timers.left(end)));
+            shards.all().forEach(shard -> shard.callbacks.orElseThrow().awaitCallbacks(timers.left(end)));
             OwnThreads.endIdle();
         });
     }
 
-    /** Fails all open and later requests, and ends all sessions. Waits for nothing. */
+    /** Fails all open and later requests, and ends all sessions. Waits only for another thread that does the same. */
     public void endRequests() {
-        requestQueue.close();
-        futures.close(requestQueue.closedReason());
+        synchronized (futures) {
+            requestQueue.close();
+            futures.close(requestQueue.closedReason());
+        }
     }
 
     /** Begins to end the client without closing its session, and tells all requests this reason. */
@@ -301,7 +304,7 @@ public final class ConnectionRuntime {
         return callbacks.map(CallbackThread::<T>newStage).orElseGet(CompletableFuture::new);
     }
 
-    /** Returns the sessions and subscriptions that end when this connection is closed. */
+    /** Returns the sessions, subscriptions and timers that end when this connection is closed. */
     PendingFutures lifetime() {
         return shared.orElse(futures);
     }
@@ -324,7 +327,8 @@ public final class ConnectionRuntime {
     /** Asks the nodes that the client knows for their status, and those that their answers name. */
     public CompletionStage<Map<String, AdminReply.Status>> survey(Survey.Timeouts timeouts) {
         return servers()
-                .thenCompose(servers -> Survey.take(new ConnectionNodeAdmin(direct)::status, servers, timeouts, direct.runtime().timers));
+                .thenCompose(servers -> Survey.take(
+                        new ConnectionNodeAdmin(direct)::status, servers, timeouts, direct.runtime().timers));
     }
 
     /** Fails with a {@link RefusedException} unless all nodes know named machines. */
@@ -354,10 +358,9 @@ public final class ConnectionRuntime {
     }
 
     private <T> CompletionStage<T> send(Consumer<OutcomeFuture<T>> command, Function<String, Outcome<T>> cutOff) {
-        if (isClosed() && shared.isPresent()) {
-            return CompletableFuture.failedFuture(new UnavailableException(requestQueue.closedReason()));
-        }
-        return futures.open(command, cutOff);
+        return shared.isEmpty()
+                ? futures.open(command, cutOff)
+                : shared.get().open(own -> futures.open(command, cutOff).handle(own::settle), cutOff);
     }
 
     /** Returns the group of this connection, if it is a shard. */

@@ -19,7 +19,8 @@ import java.util.function.Supplier;
  * @param timeout how long to repeat one step, such as looking for a leader
  */
 @InternalApi
-public record GroupAccess(NodeAdmin nodes, Supplier<CompletionStage<Map<String, Status>>> surveyor, Duration timeout, Timers timers)
+public record GroupAccess(
+        NodeAdmin nodes, Supplier<CompletionStage<Map<String, Status>>> surveyor, Duration timeout, Timers timers)
         implements ReplicaAdmin.Members {
     private static final Duration PAUSE = Duration.ofMillis(100);
 

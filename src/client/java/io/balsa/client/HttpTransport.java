@@ -70,15 +70,14 @@ final class HttpTransport implements Transport {
      */
     private long ids;
 
-    HttpTransport(
-            HttpClientSettings settings, Target target, RequestQueue requestQueue, TunnelSockets sockets) {
+    HttpTransport(HttpClientSettings settings, Target target, RequestQueue requestQueue, TunnelSockets sockets) {
         requestQueue.setTarget(target);
         this.sockets = sockets;
         this.environment = requestQueue.environment();
         this.requestQueue = requestQueue;
         this.settings = settings;
-        this.tunnel =
-                new Failover(settings.forGroup(target.group()), target, events, this::onTunnelChanged, sockets, environment);
+        this.tunnel = new Failover(
+                settings.forGroup(target.group()), target, events, this::onTunnelChanged, sockets, environment);
         this.endpoints = new Endpoints<>(address -> tunnel);
         endpoints.at(tunnel.address());
         InFlightRequests inFlight = new InFlightRequests(0);
@@ -89,8 +88,8 @@ final class HttpTransport implements Transport {
         requestQueue.setWaker(this::wake);
     }
 
-    static Connection open(HttpClientSettings settings, Target target) {
-        RequestQueue requestQueue = new RequestQueue(settings.client(), ClientEnvironment.REAL);
+    static Connection open(HttpClientSettings settings, Target target, ClientEnvironment environment) {
+        RequestQueue requestQueue = new RequestQueue(settings.client(), environment);
         return ConnectionRuntime.owning(
                 new HttpTransport(settings, target, requestQueue, TunnelSockets.REAL.sharingConnections()),
                 requestQueue);

@@ -106,7 +106,7 @@ public final class KeptSession implements AutoCloseable {
                 .thenApply(opened -> {
                     KeptSession session = new KeptSession(
                             connection, opened.session(), granted(timeToLive, opened), interval, openedAt);
-                    connection.runtime().pending().addListener(session.onClientClosed);
+                    connection.runtime().lifetime().addListener(session.onClientClosed);
                     session.scheduleRenewal();
                     session.scheduleLoss();
                     return session;
@@ -164,7 +164,7 @@ public final class KeptSession implements AutoCloseable {
     public CompletionStage<String> ended() {
         CompletableFuture<String> own = connection.runtime().direct() == connection
                 ? ended
-                : ended.thenApplyAsync(why -> why, connection.runtime().environment().callbacks());
+                : ended.thenApplyAsync(why -> why, connection.runtime()::executeAlone);
         return own.minimalCompletionStage();
     }
 
@@ -279,13 +279,15 @@ public final class KeptSession implements AutoCloseable {
      */
     private CompletionStage<Long> closeOwn() {
         ConnectionRuntime client = connection.runtime();
-        long deadline = timers.deadline(connection.timeout());
-        return client.timersOfClient().<Long>repeat(
+        PendingFutures ofClient = client.pending(); // it goes on when a share of the connection is closed
+        Timers retries = new Timers(client.environment(), ofClient, Runnable::run);
+        long deadline = retries.deadline(connection.timeout());
+        return retries.<Long>repeat(
                 CLOSE_PAUSE,
-                () -> client.pending().open(answer -> client.transport().closeSession(id, answer), Outcome.Unknown::new),
+                () -> ofClient.open(answer -> client.transport().closeSession(id, answer), Outcome.Unknown::new),
                 last -> last.failure() instanceof RefusedException refused
                         && refused.refusal().isOfClient()
-                        && !timers.hasPassed(deadline));
+                        && !retries.hasPassed(deadline));
     }
 
     /** Does {@link #closeInCluster()} for several sessions at once. */
@@ -337,9 +339,7 @@ public final class KeptSession implements AutoCloseable {
     }
 
     private void renewIfDue() {
-        if (connection.isClosed()) {
-            end("its client is closed");
-        } else if (nanosUntilRenewal() <= 0) {
+        if (nanosUntilRenewal() <= 0) {
             commands.submitRenewal().whenComplete((applied, failure) -> scheduleRenewal());
         } else {
             scheduleRenewal();
@@ -369,7 +369,7 @@ public final class KeptSession implements AutoCloseable {
             listeners.clear();
         }
         timers.close(why);
-        connection.runtime().pending().removeListener(onClientClosed);
+        connection.runtime().lifetime().removeListener(onClientClosed);
         ended.complete(why);
         told.forEach(listener -> listener.accept(why));
         SessionLostException lost = new SessionLostException("the session has ended: " + why);

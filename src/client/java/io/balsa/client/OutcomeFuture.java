@@ -15,6 +15,11 @@ final class OutcomeFuture<T> extends CompletableFuture<T> implements Consumer<Ou
         }
     }
 
+    /** Completes this future as another stage has completed. */
+    boolean settle(T value, Throwable failure) {
+        return failure == null ? complete(value) : completeExceptionally(failure);
+    }
+
     static RuntimeException failure(Outcome<?> outcome) {
         if (outcome instanceof Outcome.Refused<?> refused) {
             return new RefusedException(refused.refusal(), refused.reason());

@@ -229,7 +229,9 @@ public final class ReplicaAdmin {
     /** Returns the first answers that meet the condition, or the last ones before the deadline. */
     private CompletionStage<Collection<Status>> poll(Predicate<Collection<Status>> done, long end) {
         return afterAcceptance(timers.repeat(
-                PAUSE, members::survey, last -> last.failure() == null && !done.test(last.value()) && !timers.hasPassed(end)));
+                PAUSE,
+                members::survey,
+                last -> last.failure() == null && !done.test(last.value()) && !timers.hasPassed(end)));
     }
 
     private static Optional<Status> member(Collection<Status> answers, String id) {

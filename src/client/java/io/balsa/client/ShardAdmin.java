@@ -113,7 +113,9 @@ public record ShardAdmin(GroupAccess main) {
         return timers.repeat(
                         Duration.ZERO,
                         () -> progress(question),
-                        last -> (last.failure() == null ? !isDone(last.value()) : AdminFailure.isSilence(last.failure()))
+                        last -> (last.failure() == null
+                                        ? !isDone(last.value())
+                                        : AdminFailure.isSilence(last.failure()))
                                 && !timers.hasPassed(end))
                 .handle((now, failure) -> {
                     Throwable cause = Waits.causeOf(failure);
@@ -127,7 +129,8 @@ public record ShardAdmin(GroupAccess main) {
 
     /** Returns the leader's list after a pause. Fails if the plan cannot be completed without an operator. */
     public CompletionStage<ShardList> progress(MoveShards question) {
-        return main.timers().pause(INTERVAL)
+        return main.timers()
+                .pause(INTERVAL)
                 .thenCompose(later -> main.awaitLeader())
                 .thenCompose(answers -> answers.isLed()
                         ? new ShardVisitor(main, answers).list()

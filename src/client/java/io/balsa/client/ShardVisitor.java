@@ -125,7 +125,11 @@ public record ShardVisitor(GroupAccess main, GroupAnswers answers) {
                 ? CompletableFuture.failedFuture(new UnavailableException("none of its nodes is a member"))
                 : Survey.take(nodes::status, addresses.values(), TIMEOUTS, main.timers());
         return new Shard(
-                replicasOf(set, status), set, status, addresses, new GroupAccess(nodes, survey, main.timeout(), main.timers()));
+                replicasOf(set, status),
+                set,
+                status,
+                addresses,
+                new GroupAccess(nodes, survey, main.timeout(), main.timers()));
     }
 
     /** Only a development cluster has fewer nodes than replicas without an alarm. Nodes before 1.2.0 name no voters. */

@@ -52,7 +52,10 @@ public final class Survey {
      *     more than a timeout
      */
     public static CompletionStage<Map<String, Status>> take(
-            Function<String, CompletionStage<Status>> ask, Collection<String> addresses, Timeouts timeout, Timers timers) {
+            Function<String, CompletionStage<Status>> ask,
+            Collection<String> addresses,
+            Timeouts timeout,
+            Timers timers) {
         Survey survey = new Survey(ask);
         return survey.anyOf(addresses)
                 .thenCompose(first -> settled(survey.all(), timeout.all(), timers))
@@ -121,7 +124,8 @@ public final class Survey {
     }
 
     /** Completes when all of these have answered or failed, or after the limit. */
-    private static CompletableFuture<Void> settled(Collection<CompletableFuture<Void>> questions, Duration limit, Timers timers) {
+    private static CompletableFuture<Void> settled(
+            Collection<CompletableFuture<Void>> questions, Duration limit, Timers timers) {
         CompletableFuture<?>[] all = questions.stream()
                 .map(answer -> answer.exceptionally(silent -> null))
                 .toArray(CompletableFuture<?>[]::new);

@@ -100,7 +100,11 @@ public final class Timers {
     /** Returns a future that completes after a time. At the end it fails with an {@link UnavailableException}. */
     public CompletableFuture<Void> pause(Duration time) {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        schedule(over, time, () -> over.complete(null), why -> over.completeExceptionally(new UnavailableException(why)));
+        schedule(
+                over,
+                time,
+                () -> over.complete(null),
+                why -> over.completeExceptionally(new UnavailableException(why)));
         return over;
     }
 

@@ -6,6 +6,7 @@
  *       RaftClient} of {@code src/core}, whose work is in {@code ClientActor}; or {@code HttpTransport}, which uses a
  *       {@code tunnel} and no Pekko.
  *   <li>{@code ConnectionRuntime} has what only Balsa's own code needs of a connection.
+ *   <li>{@code Timers} has its clock, its timers and its one way to retry. They end with the connection.
  *   <li>{@code RequestQueue} passes commands and queries from any thread to the transport, and {@code CallbackThread}
  *       passes the answers to the program.
  *   <li>{@link io.balsa.client.delivery} batches and repeats requests, and {@link io.balsa.client.link} finds the

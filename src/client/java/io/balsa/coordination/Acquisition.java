@@ -285,7 +285,7 @@ final class Acquisition {
             taken = left().compareTo(LAST_ANSWER.plus(PAUSE)) <= 0;
             endIfTaken();
             if (queued) {
-                askSoon(askedAt);
+                after(timers.left(askedAt + PAUSE.toNanos()), this::askForGrant);
             } else {
                 queued = true;
                 askForGrant();
@@ -311,15 +311,6 @@ final class Acquisition {
          */
         private boolean mayPass(RuntimeException failure) {
             return failure instanceof UnavailableException || (queued && Operation.isClientRefused(failure));
-        }
-
-        private void askSoon(long askedAt) {
-            Duration rest = PAUSE.minusNanos(timers.nanos() - askedAt);
-            if (rest.isNegative()) {
-                askForGrant();
-            } else {
-                after(rest, this::askForGrant);
-            }
         }
 
         /**

@@ -176,7 +176,8 @@ public final class Coordination implements AutoCloseable {
     @Override
     public void close() {
         if (closing.compareAndSet(false, true)) {
-            end((stage, limit) -> CompletableFuture.completedFuture(Waits.uninterruptibly(stage, limit))).join();
+            end((stage, limit) -> CompletableFuture.completedFuture(Waits.uninterruptibly(stage, limit)))
+                    .join();
             if (context.connection().isClosed()) {
                 OwnThreads.endIdle(); // otherwise the client does it when it is closed
             }

@@ -44,6 +44,9 @@ final class GroupWatch {
      */
     private NavigableMap<byte[], Long> parts = noParts();
 
+    /** Present while further parts of such a state must be read. */
+    private Optional<Rest> rest = Optional.empty();
+
     private long after = PRESENT;
 
     private long generation = KvQuery.ChangesInGeneration.ANY;
@@ -56,6 +59,14 @@ final class GroupWatch {
 
     private boolean hasValues;
 
+    /**
+     * A state that is read in parts.
+     *
+     * @param gone the keys of the listener that no part has had so far
+     * @param last the key after which the next part begins
+     */
+    private record Rest(KvReply.Changes page, Set<String> gone, NavigableMap<byte[], Long> parts, byte[] last) {}
+
     GroupWatch(Watch watch, KeyClient keys, Context.Group group, Watch.Range range) {
         this.watch = watch;
         this.keys = keys;
@@ -64,7 +75,8 @@ final class GroupWatch {
     }
 
     CompletionStage<Applied> readPresent() {
-        return KeyClient.await(group, query(), Duration.ZERO);
+        KvQuery.Scan scan = KvQuery.Scan.of(KeyClient.bytes(range.key()));
+        return KeyClient.await(group, rest.isPresent() ? scan.after(rest.get().last()) : query(), Duration.ZERO);
     }
 
     private KvQuery.ChangesInGeneration query() {
@@ -79,9 +91,7 @@ final class GroupWatch {
         }
         // The present state is never taken from a shared query, whose answer could be older than what the listener
         // already knows.
-        CompletionStage<Applied> asked = after == PRESENT
-                ? KeyClient.await(group, query(), Duration.ZERO)
-                : keys.awaitTogether(group, query(), WAIT);
+        CompletionStage<Applied> asked = after == PRESENT ? readPresent() : keys.awaitTogether(group, query(), WAIT);
         asked.whenComplete((answer, failure) -> {
             if (!watch.hasEnded()) {
                 watch.inTurn(() -> onAnswer(answer, failure));
@@ -108,6 +118,7 @@ final class GroupWatch {
     }
 
     private void onFailure(RuntimeException problem) {
+        rest = Optional.empty();
         if (Operation.isFinal(problem)) {
             watch.fail(problem);
         } else if (!Operation.isOutage(problem) && !logged) { // the client logs a long outage
@@ -118,8 +129,24 @@ final class GroupWatch {
         nextAfterPause();
     }
 
+    /** Passes on the whole state that begins with this answer, and blocks while it reads further parts. */
+    void deliverAll(Applied answer) {
+        try {
+            deliver(answer);
+            while (rest.isPresent()) {
+                deliver(keys.context().reading(this::readPresent).awaitUninterruptibly());
+            }
+        } finally {
+            rest = Optional.empty();
+        }
+    }
+
     /** Passes on the changes. Returns false when there are none. */
     boolean deliver(Applied answer) {
+        if (rest.isPresent()) {
+            deliverPart(rest.get(), answer);
+            return true;
+        }
         KvReply.Changes page = Watch.changes(KeyClient.checked(answer));
         if (page.gap()) {
             after = PRESENT; // If only a part can be read, older changes from another leader must not follow it.
@@ -129,14 +156,18 @@ final class GroupWatch {
                     .filter(this::isNew)
                     .forEach(change ->
                             report(KeyClient.text(change.key()), change.value().map(KeyClient::text), change.index()));
+            goOnAfter(page);
         }
+        return page.gap() || !page.changes().isEmpty();
+    }
+
+    private void goOnAfter(KvReply.Changes page) {
         after = page.next();
         generation = page.generation();
         if (!hasValues) {
             hasValues = true;
             watch.onCurrentValues();
         }
-        return page.gap() || !page.changes().isEmpty();
     }
 
     /**
@@ -156,32 +187,34 @@ final class GroupWatch {
             gone.remove(key);
             reportIfNew(key, change.value().map(KeyClient::text), page.next());
         }
-        NavigableMap<byte[], Long> others = page.more() ? readRest(page, gone) : noParts();
-        gone.forEach(key -> report(key, Optional.empty(), page.next()));
-        parts = others;
+        if (page.more()) {
+            byte[] last = page.changes().get(page.changes().size() - 1).key();
+            rest = Optional.of(new Rest(page, gone, noParts(), last));
+        } else {
+            endState(page, gone, noParts());
+        }
     }
 
-    /** Reads the pairs that did not fit into the answer after a gap. Returns the parts in which it has read them. */
-    private NavigableMap<byte[], Long> readRest(KvReply.Changes page, Set<String> gone) {
-        NavigableMap<byte[], Long> read = noParts();
-        KvQuery.Scan scan = KvQuery.Scan.of(KeyClient.bytes(range.key()));
-        Optional<byte[]> last =
-                Optional.of(page.changes().get(page.changes().size() - 1).key());
-        while (last.isPresent()) {
-            KvQuery part = scan.after(last.get());
-            Applied answer = keys.context()
-                    .reading(() -> KeyClient.await(group, part, Duration.ZERO))
-                    .awaitUninterruptibly();
-            read.put(last.get(), answer.index());
-            KvReply.Page rest = SharedMap.page(KeyClient.checked(answer));
-            for (KvReply.Pair pair : rest.pairs()) {
-                String key = KeyClient.text(pair.key());
-                gone.remove(key);
-                reportIfNew(key, Optional.of(KeyClient.text(pair.value())), page.next());
-            }
-            last = rest.next();
+    /** Passes on pairs that did not fit into the answer after a gap. */
+    private void deliverPart(Rest state, Applied answer) {
+        state.parts().put(state.last(), answer.index());
+        KvReply.Page part = SharedMap.page(KeyClient.checked(answer));
+        for (KvReply.Pair pair : part.pairs()) {
+            String key = KeyClient.text(pair.key());
+            state.gone().remove(key);
+            reportIfNew(
+                    key, Optional.of(KeyClient.text(pair.value())), state.page().next());
         }
-        return read;
+        rest = part.next().map(last -> new Rest(state.page(), state.gone(), state.parts(), last));
+        if (rest.isEmpty()) {
+            endState(state.page(), state.gone(), state.parts());
+        }
+    }
+
+    private void endState(KvReply.Changes page, Set<String> gone, NavigableMap<byte[], Long> others) {
+        gone.forEach(key -> report(key, Optional.empty(), page.next()));
+        parts = others;
+        goOnAfter(page);
     }
 
     private static NavigableMap<byte[], Long> noParts() {

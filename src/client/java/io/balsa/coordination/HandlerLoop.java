@@ -65,8 +65,9 @@ final class HandlerLoop<E> {
     }
 
     private ReaderInstance.Start startOf(Callable<String> stored) {
-        Executor blocking =
-                task -> timers.environment().callbacks().execute(() -> OwnThreads.withLoader(thread.getContextClassLoader(), task));
+        Executor blocking = task -> timers.environment()
+                .callbacks()
+                .execute(() -> OwnThreads.withLoader(thread.getContextClassLoader(), task));
         return new ReaderInstance.Start.Stored(() -> CompletableFuture.supplyAsync(
                 () -> {
                     CompletableFuture<Void> returned = new CompletableFuture<>();
@@ -210,7 +211,8 @@ final class HandlerLoop<E> {
         LOG.warn("{} has failed {}, and tries again in {} ms", instance, what, pause.toMillis(), failure);
         boolean isOfShard = shard != NO_SHARD && instance.pauseShard(shard, pause);
         Waits.uninterruptibly(instance.rewind(failures >= YIELD_AFTER), CLUSTER_TIMEOUT);
-        CompletableFuture<Void> over = timers.completeAfter(new CompletableFuture<>(), null, isOfShard ? PAUSE.after(1, timers.nanos()) : pause);
+        CompletableFuture<Void> over = timers.completeAfter(
+                new CompletableFuture<>(), null, isOfShard ? PAUSE.after(1, timers.nanos()) : pause);
         CompletableFuture.anyOf(closing, over).join();
         over.cancel(false);
     }

@@ -376,9 +376,7 @@ public final class ReaderInstance<E> {
      * the reader of a single group.
      */
     boolean pauseShard(int number, Duration time) {
-        client.set()
-                .ifPresent(any ->
-                        pauses.put(number, timers.completeAfter(new CompletableFuture<>(), null, time)));
+        client.set().ifPresent(any -> pauses.put(number, timers.completeAfter(new CompletableFuture<>(), null, time)));
         return client.set().isPresent();
     }
 

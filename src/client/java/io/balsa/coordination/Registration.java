@@ -216,7 +216,8 @@ public final class Registration implements AutoCloseable {
     }
 
     private Duration pauseAfterFailure() {
-        return AFTER_FAILURE.after(failures.incrementAndGet(), keys.context().timers().nanos());
+        return AFTER_FAILURE.after(
+                failures.incrementAndGet(), keys.context().timers().nanos());
     }
 
     private KvCommand.PutExpiring registered() {

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -48,8 +49,6 @@ public final class Watch implements AutoCloseable {
     /** The call of the listener that runs, or has run last; null before the first. */
     private Listeners.Call call;
 
-    
-
     /**
      * The last task that handles an answer. They run in turn, so that the listener is called by one thread at a time.
      */
@@ -78,19 +77,25 @@ public final class Watch implements AutoCloseable {
     /** Delivers the present state before it returns, except that of groups that are down. */
     static Watch start(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
         Watch watch = new Watch(keys, range, listener);
-        return watch.begin(keys.context().reading(watch::readPresent).await());
+        return watch.begin(keys.context().reading(watch::readPresent).await(), GroupWatch::deliverAll);
     }
 
     static CompletionStage<Watch> startAsync(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
         Watch watch = new Watch(keys, range, listener);
         return Operation.revocable(
-                        keys.context().ofProgram(),
-                        () -> new Operation.Begun<>(
-                                watch.readPresent()
-                                        .thenApplyAsync(watch::begin, keys.context().environment().watches())
-                                        .thenCompose(begun -> watch.current),
-                                watch::end))
+                        keys.context().ofProgram(), () -> new Operation.Begun<>(watch.beginAsync(), watch::end))
                 .start();
+    }
+
+    private CompletionStage<Watch> beginAsync() {
+        CompletableFuture<Watch> result = readPresent()
+                .thenApplyAsync(
+                        present -> begin(present, GroupWatch::deliver),
+                        timers.environment().watches())
+                .thenCompose(begun -> current)
+                .toCompletableFuture();
+        timers.atEnd(result, reason -> result.completeExceptionally(new UnavailableException(reason)));
+        return result;
     }
 
     /**
@@ -101,7 +106,8 @@ public final class Watch implements AutoCloseable {
      *     with an {@link UnavailableException} when its client has failed
      */
     public CompletionStage<Void> whenStopped() {
-        return stopped.whenCompleteAsync((done, failure) -> {}, timers.environment().callbacks())
+        return stopped.whenCompleteAsync(
+                        (done, failure) -> {}, keys.context().ofProgram().runtime()::executeAlone)
                 .minimalCompletionStage();
     }
 
@@ -130,7 +136,7 @@ public final class Watch implements AutoCloseable {
         synchronized (lock) {
             closed = true;
             stopped.complete(null);
-            
+
             return call == null || call.isOnThisThread() ? CompletableFuture.completedFuture(null) : call.returned();
         }
     }
@@ -191,11 +197,11 @@ public final class Watch implements AutoCloseable {
         return value;
     }
 
-    private Watch begin(List<Present> present) {
+    private Watch begin(List<Present> present, BiConsumer<GroupWatch, Applied> delivery) {
         keys.context().add(activity);
         timers.atEnd(stopped, reason -> hasEnded());
         try {
-            present.forEach(first -> first.answer().ifPresent(answer -> deliverFirst(first.group(), answer)));
+            present.forEach(first -> first.answer().ifPresent(answer -> deliverFirst(first.group(), answer, delivery)));
         } catch (RuntimeException failure) {
             CompletionStage<?> unused = end();
             throw failure;
@@ -207,9 +213,9 @@ public final class Watch implements AutoCloseable {
         return this;
     }
 
-    private void deliverFirst(GroupWatch group, Applied answer) {
+    private void deliverFirst(GroupWatch group, Applied answer, BiConsumer<GroupWatch, Applied> delivery) {
         try {
-            group.deliver(answer);
+            delivery.accept(group, answer);
         } catch (RuntimeException failure) {
             ifOutage(failure, group); // the group reads its state again
         }
@@ -249,7 +255,8 @@ public final class Watch implements AutoCloseable {
 
     void inTurn(Runnable task) {
         synchronized (lock) {
-            lastTask = lastTask.whenCompleteAsync((done, failure) -> task.run(), keys.context().environment().watches());
+            lastTask = lastTask.whenCompleteAsync(
+                    (done, failure) -> task.run(), timers.environment().watches());
         }
     }
 

@@ -156,7 +156,9 @@ public final class EncodedClient {
         Future<?> unused = timers.repeat(
                         Polling.PAUSE,
                         () -> awaitOnce(query, timers.left(end)),
-                        last -> last.failure() == null && WaitingQuery.isNotReady(last.value().reply()) && !result.isDone())
+                        last -> last.failure() == null
+                                && WaitingQuery.isNotReady(last.value().reply())
+                                && !result.isDone())
                 .thenAccept(applied -> {
                     if (!result.isDone()) {
                         result.complete(decode.apply(withCondition(query, applied)));

@@ -42,7 +42,10 @@ final class Releases {
         EffectRequest request =
                 keepsAnswer ? new EffectRequest.EndWait(ticket) : new EffectRequest.Release(List.of(ticket));
         Future<?> unused = Polling.timersOf(client)
-                .repeat(Polling.PAUSE, () -> client.submit(request.encode()), last -> Polling.mayPass(client, last.failure()));
+                .repeat(
+                        Polling.PAUSE,
+                        () -> client.submit(request.encode()),
+                        last -> Polling.mayPass(client, last.failure()));
     }
 
     /** Stashed commands whose answers have arrived, and of which the cluster has not been told. */

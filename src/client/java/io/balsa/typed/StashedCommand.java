@@ -44,7 +44,10 @@ final class StashedCommand {
                         : Polling.mayPass(direct, last.failure()) && last.askedAt() - patientUntil < 0);
         return client.connection().runtime().stageForProgram(answer.handle((last, failure) -> {
             if (failure != null) {
-                throw unknown(stashed, "its reply could not be fetched: " + Waits.causeOf(failure).getMessage());
+                throw unknown(
+                        stashed,
+                        "its reply could not be fetched: "
+                                + Waits.causeOf(failure).getMessage());
             } else if (StashReply.isForgotten(last.reply())) {
                 throw unknown(stashed, FORGOTTEN);
             }

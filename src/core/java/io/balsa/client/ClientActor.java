@@ -264,7 +264,11 @@ final class ClientActor {
 
     private Behavior<Command> onSubscribe(Subscribe request) {
         return subscribe(BlockingSubscriber.of(
-                request.from(), request.subscriber(), new CompletableFuture<>(), request.ended(), requestQueue.environment()));
+                request.from(),
+                request.subscriber(),
+                new CompletableFuture<>(),
+                request.ended(),
+                requestQueue.environment()));
     }
 
     private Behavior<Command> subscribe(Subscriber wish) {

@@ -2,6 +2,7 @@
  * Balsa's own threads. {@code TimerThread} and {@code OwnThreads} stand in for those that the JDK shares with the
  * program (decision 31). {@code LogQueue} has the only thread that waits for the logging backend; classes get their
  * loggers from {@code QueuedLogger}, actors from {@code ActorLog}, and the client from {@code Log}.
+ * The client reaches threads and the clock only through its {@code ClientEnvironment}.
  *
  * <p>The rest are thread pools that run each other's short tasks. A lone command passes a dozen actors on each node,
  * and waking a thread for each of them costs more than their work.

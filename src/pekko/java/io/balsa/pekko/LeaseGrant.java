@@ -69,7 +69,9 @@ final class LeaseGrant {
         leases.ended(caller.leaseName(), held);
         if (listener.filter(last -> last.answer().isOnItsWay()).isPresent()) {
             CompletionStage<Void> pause = leases.timers().pause(ANSWER_PAUSE);
-            pause.whenCompleteAsync((over, closed) -> onLost(reason), leases.timers().environment().callbacks());
+            pause.whenCompleteAsync(
+                    (over, closed) -> onLost(reason),
+                    leases.timers().environment().callbacks());
         } else if (caller.isSingleton()) {
             tell(reason, Integer.MAX_VALUE);
         } else {
@@ -86,7 +88,10 @@ final class LeaseGrant {
             LOG.error("the callback for the loss of the lease {} has failed", caller.leaseName(), failure);
         }
         if (repetitions > 0 && listener.isPresent()) {
-            pause(INTERVAL).thenRunAsync(() -> repeat(reason, repetitions - 1), leases.timers().environment().callbacks());
+            pause(INTERVAL)
+                    .thenRunAsync(
+                            () -> repeat(reason, repetitions - 1),
+                            leases.timers().environment().callbacks());
         }
     }
 

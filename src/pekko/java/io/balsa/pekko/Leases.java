@@ -31,7 +31,7 @@ final class Leases {
     private final Map<Timing, AsyncLocks> sessions = new HashMap<>();
     private final Map<String, Held> held = new ConcurrentHashMap<>();
     private final Map<Object, CompletableFuture<?>> releases = new ConcurrentHashMap<>();
-    
+
     /** They end with the actor system and not with the connection, because a loss is repeated after that is closed. */
     private final Timers timers = new Timers(ClientEnvironment.REAL);
 

@@ -70,13 +70,17 @@ final class Shutdown {
                         "hand-over-balsa-reader",
                         () -> connection.isClosed()
                                 ? CompletableFuture.completedFuture(Done.done())
-                                : handOver(reader, CoordinatedShutdown.get(system), connection.runtime().direct().runtime().timers()));
+                                : handOver(
+                                        reader,
+                                        CoordinatedShutdown.get(system),
+                                        connection.runtime().direct().runtime().timers()));
         reader.whenClosed().thenRun(task::cancel);
         return reader;
     }
 
     /** A coordinated shutdown gives the handler the time of its phase. A call of {@code terminate} asks for no wait. */
-    private static CompletionStage<Done> handOver(ReaderInstance<?> reader, CoordinatedShutdown shutdown, Timers timers) {
+    private static CompletionStage<Done> handOver(
+            ReaderInstance<?> reader, CoordinatedShutdown shutdown, Timers timers) {
         boolean isAbrupt =
                 shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.actorSystemTerminateReason()));
         Duration phase = Duration.ofNanos(

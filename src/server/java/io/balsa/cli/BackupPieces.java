@@ -85,12 +85,14 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
                 return new BackupDownload(
                         nodes,
                         lastCopy.get().status().orElseThrow(),
-                        lastCopy.get().address(), Timers.OF_PROCESS);
+                        lastCopy.get().address(),
+                        Timers.OF_PROCESS);
             }
             return new BackupDownload(
                     nodes,
                     view.leading().orElseThrow(noLeader),
-                    view.leaderAddress().orElseThrow(noLeader), Timers.OF_PROCESS);
+                    view.leaderAddress().orElseThrow(noLeader),
+                    Timers.OF_PROCESS);
         } catch (RefusedException | UnavailableException refused) {
             throw Failure.of(refused).withHint("client.sh diagnose shows the versions and alarms of the nodes");
         }

@@ -52,10 +52,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/**
- * A cluster without a network: the real key-value state machine and a log. Every command is committed at once, in term
- * 1.
- */
+/** A cluster without a network: the real key-value state machine and a log. Commands commit at once, in term 1. */
 final class InMemoryCluster implements Cluster, NodeAdmin {
     static final Map<String, String> MEMBERS = Map.of("n1", "a1", "n2", "a2");
 
@@ -312,7 +309,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public Administration administration() {
-        return new Administration(new GroupAccess(this, this::survey, scripted.hasSurveys() ? Duration.ZERO : timeout, Timers.OF_PROCESS));
+        Duration patience = scripted.hasSurveys() ? Duration.ZERO : timeout;
+        return new Administration(new GroupAccess(this, this::survey, patience, Timers.OF_PROCESS));
     }
 
     private CompletionStage<Map<String, Status>> survey() {

@@ -24,7 +24,8 @@ final class BackupDownloadTest {
 
     @Test
     void aSuspendedReplicaIsNoSourceButAPoisonedOneIs() {
-        assertThatThrownBy(() -> new BackupDownload(nodes, leaderWith(Alarm.REPLICA_SUSPENDED), "a1", Timers.OF_PROCESS))
+        assertThatThrownBy(
+                        () -> new BackupDownload(nodes, leaderWith(Alarm.REPLICA_SUSPENDED), "a1", Timers.OF_PROCESS))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("differs");
         assertThat(new BackupDownload(nodes, leaderWith(Alarm.POISON_COMMAND), "a1", Timers.OF_PROCESS).isComplete())

@@ -19,7 +19,8 @@ final class CallGatheringTest {
     private final AtomicInteger called = new AtomicInteger();
     private final CompletableFuture<Integer> calledWhenWoken = new CompletableFuture<>();
     private final CompletableFuture<Void> goOn = new CompletableFuture<>();
-    private final CallGathering patient = new CallGathering(HOUR, () -> calledWhenWoken.complete(called.get()), ClientEnvironment.REAL);
+    private final CallGathering patient =
+            new CallGathering(HOUR, () -> calledWhenWoken.complete(called.get()), ClientEnvironment.REAL);
 
     @AfterEach
     void end() {

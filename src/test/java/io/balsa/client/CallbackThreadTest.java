@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 final class CallbackThreadTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final CallbackThread callbacks =
-            new CallbackThread(10_000, new CallGathering(CallGathering.LONGEST, () -> {}, ClientEnvironment.REAL), ClientEnvironment.REAL);
+    private final CallbackThread callbacks = new CallbackThread(
+            10_000, new CallGathering(CallGathering.LONGEST, () -> {}, ClientEnvironment.REAL), ClientEnvironment.REAL);
 
     @Test
     void callbacksRunInTheOrderOfTheAnswersAndNotOnTheAnsweringThread() {

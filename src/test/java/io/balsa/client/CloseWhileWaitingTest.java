@@ -8,12 +8,18 @@ import io.balsa.Consistency;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.config.ClientSettings;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.model.EntryId;
+import io.balsa.protocol.AdminQuestion;
+import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.threads.TimerThread;
 import io.balsa.typed.EncodedClient;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.Ticket;
 import io.balsa.typed.protocol.WaitingQuery;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,10 +30,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A typed client pauses between its waiting queries. Its stages have still ended when {@code close} returns. */
+/** A client pauses between its waiting queries. Its stages have still ended when {@code close} returns. */
 final class CloseWhileWaitingTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final Applied STASHED = new Applied(7, new StashReply(new Ticket(7, 1), LONG.toMillis()).encode());
+
+    private static final String ADDRESS = "n1:7051";
 
     private final Queue<Consumer<? super Outcome<Applied>>> queries = new ConcurrentLinkedQueue<>();
     private final Connection connection = ConnectionRuntime.owning(
@@ -42,6 +50,20 @@ final class CloseWhileWaitingTest {
         public void await(
                 byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
             queries.add(answer);
+        }
+
+        @Override
+        public void listServers(Consumer<? super Outcome<List<String>>> answer) {
+            answer.accept(new Outcome.Done<>(List.of(ADDRESS)));
+        }
+
+        /** The only member is being refilled, and is not ready for anything else. */
+        @Override
+        public void ask(String address, AdminQuestion question, Consumer<? super Outcome<AdminReply>> answer) {
+            Optional<Begun.Refusal> refusal =
+                    Optional.of(Begun.Refusal.NOT_READY).filter(any -> question != AdminQuestion.Plain.REFILL);
+            answer.accept(new Outcome.Done<>(
+                    question == AdminQuestion.Plain.STATUS ? refillingLeader() : new Begun(1, 20, refusal, "")));
         }
 
         @Override
@@ -93,6 +115,21 @@ final class CloseWhileWaitingTest {
     }
 
     @Test
+    void anAdminRequestThatIsNotAcceptedYet() {
+        closeFails(connection.admin().verify(LONG), UnavailableException.class);
+    }
+
+    @Test
+    void anAdminRequestThatWaitsForItsResult() {
+        closeFails(connection.admin().refill("n1", LONG), OutcomeUnknownException.class);
+    }
+
+    @Test
+    void aSetThatIsNotPlacedYet() {
+        closeFails(connection.shards("orders"), UnavailableException.class);
+    }
+
+    @Test
     void aWaiterDoesNotTakeTheBeginningOfCloseForAnOutage() {
         var waiter = client.replyTo(CompletableFuture.completedFuture(STASHED), false);
 
@@ -108,11 +145,39 @@ final class CloseWhileWaitingTest {
     void aPauseThatBeginsAfterTheEndNeedsNoFurtherCallback() {
         connection.close();
 
-        var inCallback = connection.runtime().timers().completeAfter(new CompletableFuture<>(), null, LONG).thenApply(over -> connection
+        var inCallback = connection
                 .runtime()
-                .isInCallback());
+                .timers()
+                .completeAfter(new CompletableFuture<>(), null, LONG)
+                .thenApply(over -> connection.runtime().isInCallback());
 
         assertThat(inCallback).isCompletedWithValue(false);
+    }
+
+    private static AdminReply.Status refillingLeader() {
+        EntryId last = new EntryId(20, 1);
+        Optional<String> self = Optional.of("n1");
+        List<AdminReply.Peer> peers = List.of(new AdminReply.Peer("n1", ADDRESS, true, false, 0, 0, 0, 0, "connected"));
+        return new AdminReply.Status(
+                1,
+                "c",
+                "main",
+                "n1",
+                "Leader",
+                1,
+                self,
+                self,
+                true,
+                last,
+                last,
+                20,
+                20,
+                1,
+                0,
+                "id",
+                peers,
+                Optional.empty(),
+                Optional.of(ScriptedMembers.refilling()));
     }
 
     private void awaitCallbacks() {

@@ -142,7 +142,8 @@ final class ReplicaAdminTest {
     void aLeaderThatStillDigestsGetsTheWholeWait() {
         members.refuse(Refusal.NOT_READY, "").accept(5);
 
-        assertThat(new ReplicaAdmin(members, Duration.ZERO, Timers.OF_PROCESS).verify(LIMIT)).succeedsWithin(LIMIT);
+        assertThat(new ReplicaAdmin(members, Duration.ZERO, Timers.OF_PROCESS).verify(LIMIT))
+                .succeedsWithin(LIMIT);
     }
 
     @Test
@@ -157,7 +158,10 @@ final class ReplicaAdminTest {
     void aNodeThatIsNeverReadyIsUnavailable() {
         members.refuse(Refusal.NOT_READY, "it has no leader");
 
-        assertFails(new ReplicaAdmin(members, Duration.ZERO, Timers.OF_PROCESS).refill("n2", LIMIT), UnavailableException.class, "leader");
+        assertFails(
+                new ReplicaAdmin(members, Duration.ZERO, Timers.OF_PROCESS).refill("n2", LIMIT),
+                UnavailableException.class,
+                "leader");
     }
 
     @Test
@@ -169,8 +173,14 @@ final class ReplicaAdminTest {
     void anOlderNodeOrAStrangerGetsNoRequest() {
         ScriptedMembers older = new ScriptedMembers().report(List.of(status("n1", 1, 20, Optional.empty())));
 
-        assertFails(new ReplicaAdmin(older, LIMIT, Timers.OF_PROCESS).verify(LIMIT), RefusedException.class, "n1 runs a version");
-        assertFails(new ReplicaAdmin(older, LIMIT, Timers.OF_PROCESS).refill("n9", LIMIT), RefusedException.class, "n9 is not a member");
+        assertFails(
+                new ReplicaAdmin(older, LIMIT, Timers.OF_PROCESS).verify(LIMIT),
+                RefusedException.class,
+                "n1 runs a version");
+        assertFails(
+                new ReplicaAdmin(older, LIMIT, Timers.OF_PROCESS).refill("n9", LIMIT),
+                RefusedException.class,
+                "n9 is not a member");
         assertThat(older.asked()).isEmpty();
     }
 
@@ -231,7 +241,10 @@ final class ReplicaAdminTest {
     void aLeaderThatHasSteppedDownMayHaveAcceptedASkip() {
         members.refuse(Refusal.NOT_LEADER, "");
 
-        assertFails(new ReplicaAdmin(members, Duration.ZERO, Timers.OF_PROCESS).skip(8, LIMIT), OutcomeUnknownException.class, "stepped");
+        assertFails(
+                new ReplicaAdmin(members, Duration.ZERO, Timers.OF_PROCESS).skip(8, LIMIT),
+                OutcomeUnknownException.class,
+                "stepped");
     }
 
     /** The held members are missing from a survey when they have stopped, or when the client is closed meanwhile. */

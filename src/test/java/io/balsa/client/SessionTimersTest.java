@@ -26,7 +26,8 @@ final class SessionTimersTest {
                     });
             assertThat(blocked).succeedsWithin(LIMIT);
 
-            Future<?> unused = new Timers(ClientEnvironment.REAL).after(Duration.ofMillis(1), () -> fired.complete(null));
+            Future<?> unused =
+                    new Timers(ClientEnvironment.REAL).after(Duration.ofMillis(1), () -> fired.complete(null));
 
             assertThat(fired).succeedsWithin(LIMIT);
         } finally {

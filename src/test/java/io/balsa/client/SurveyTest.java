@@ -118,7 +118,8 @@ final class SurveyTest {
         return Survey.take(
                         address -> asked.computeIfAbsent(address, unasked -> new CompletableFuture<>()),
                         members.values(),
-                        timeout, Timers.OF_PROCESS)
+                        timeout,
+                        Timers.OF_PROCESS)
                 .thenApply(answers -> ClusterView.of(members, answers))
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.MINUTES);

@@ -79,7 +79,8 @@ final class BlockedJdkTimerTest {
         CompletionStage<Map<String, Status>> view = Survey.take(
                 address -> address.equals("a1") ? CompletableFuture.completedStage(status) : new CompletableFuture<>(),
                 List.of("a1", "a2"),
-                new Survey.Timeouts(Duration.ofMillis(1), Duration.ZERO), Timers.OF_PROCESS);
+                new Survey.Timeouts(Duration.ofMillis(1), Duration.ZERO),
+                Timers.OF_PROCESS);
 
         assertThat(view).succeedsWithin(LIMIT);
     }

@@ -9,9 +9,9 @@ import io.balsa.client.Connection;
 import io.balsa.client.LogSubscription;
 import io.balsa.config.ClientSettings;
 import io.balsa.coordination.Coordination;
+import io.balsa.coordination.CoordinationMachines;
 import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
-import io.balsa.coordination.CoordinationMachines;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.sim.cluster.Cluster;
@@ -72,7 +72,8 @@ final class SimConnectionTest {
         cluster.until(() -> changes.size() == 2, "the watch has seen the value come and go");
         await(other.closeAsync());
         ClusterEnvironment environment = cluster.environment();
-        return List.of(environment.runtime().traceHash().value(), environment.runtime().events());
+        return List.of(
+                environment.runtime().traceHash().value(), environment.runtime().events());
     }
 
     private void boot() {
@@ -87,7 +88,8 @@ final class SimConnectionTest {
 
     private SimConnection connect(String name) {
         SimDialer dialer = new SimDialer(NodeId.of(name), cluster.environment(), cluster.servers());
-        List<String> addresses = cluster.ids().stream().map(SimEnvironment::address).toList();
+        List<String> addresses =
+                cluster.ids().stream().map(SimEnvironment::address).toList();
         SimConnection client = new SimConnection(name, cluster.environment(), dialer, addresses, SETTINGS, any -> {});
         cluster.until(() -> client.connection() != null, "the client runs");
         return client;

@@ -140,7 +140,8 @@ public final class RemoteCluster implements Cluster {
     @Override
     public ClusterView view() {
         Map<String, String> members = firstMembers();
-        return ClusterView.of(members, Blocking.await(Survey.take(nodes()::status, members.values(), TIMEOUTS, Timers.OF_PROCESS)));
+        return ClusterView.of(
+                members, Blocking.await(Survey.take(nodes()::status, members.values(), TIMEOUTS, Timers.OF_PROCESS)));
     }
 
     @Override

@@ -144,7 +144,10 @@ public final class LocalCluster implements AutoCloseable {
 
     private Optional<ClusterView> view() {
         CompletionStage<Map<String, Status>> answers = Survey.take(
-                connection.admin().nodes()::status, addresses().values(), new Survey.Timeouts(PAUSE, Duration.ZERO), Timers.OF_PROCESS);
+                connection.admin().nodes()::status,
+                addresses().values(),
+                new Survey.Timeouts(PAUSE, Duration.ZERO),
+                Timers.OF_PROCESS);
         if (!Waits.uninterruptibly(answers, SURVEY_TIMEOUT)) {
             return Optional.empty();
         }

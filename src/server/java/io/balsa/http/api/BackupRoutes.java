@@ -74,7 +74,8 @@ public record BackupRoutes(Gateway gateway) {
             return new BackupDownload(
                     nodes,
                     view.leading().orElseThrow(ClusterRoutes.noLeader(view)),
-                    view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)), Timers.OF_PROCESS);
+                    view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)),
+                    Timers.OF_PROCESS);
         } catch (RefusedException tooOld) {
             throw HttpProblem.of(ProblemType.UNSUPPORTED, tooOld.getMessage());
         }

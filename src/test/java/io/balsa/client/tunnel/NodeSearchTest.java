@@ -85,7 +85,8 @@ final class NodeSearchTest implements TunnelSocket.Listener {
                 settings,
                 this,
                 host -> named.stream().map(ServerSocket::getInetAddress).toArray(InetAddress[]::new),
-                TunnelSockets.REAL, ClientEnvironment.REAL);
+                TunnelSockets.REAL,
+                ClientEnvironment.REAL);
         searches.add(search);
         return search;
     }

@@ -81,10 +81,7 @@ final class LockProgram extends ClientProgram {
         }
         Duration timeToLive = Duration.ofMillis(1000 + random().nextInt(1000));
         process()
-                .await(
-                        KeptSession.open(process().connection(), timeToLive),
-                        this::use,
-                        () -> later(this::openSession));
+                .await(KeptSession.open(process().connection(), timeToLive), this::use, () -> later(this::openSession));
     }
 
     private void use(KeptSession opened) {

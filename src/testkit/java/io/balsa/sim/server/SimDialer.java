@@ -94,7 +94,8 @@ public final class SimDialer implements Dialer {
         private void send(RaftMessage message, boolean large) {
             Object request = withForwarders(message, new SimRoute(receiver.id(), id), client);
             Transmission transmission = new Transmission(new SimRoute(id, receiver.id()), request, large);
-            environment.network().send(process, transmission, arrived -> receiver.receive().accept((RaftMessage) arrived));
+            environment.network().send(process, transmission, arrived -> receiver.receive()
+                    .accept((RaftMessage) arrived));
         }
     }
 
