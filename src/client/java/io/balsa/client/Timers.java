@@ -117,23 +117,27 @@ public final class Timers {
      */
     public <T> CompletableFuture<T> repeat(
             Duration pause, Supplier<CompletionStage<T>> request, Predicate<Attempt<T>> again) {
-        return attempt(1, number -> pause, request, again, new CompletableFuture<>());
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(1, number -> pause, request, again, result);
+        return result;
     }
 
     /** Does the same with a pause that grows. */
     public <T> CompletableFuture<T> repeat(
             Backoff pause, Supplier<CompletionStage<T>> request, Predicate<Attempt<T>> again) {
-        return attempt(1, number -> pause.after(number, nanos()), request, again, new CompletableFuture<>());
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(1, number -> pause.after(number, nanos()), request, again, result);
+        return result;
     }
 
-    private <T> CompletableFuture<T> attempt(
+    private <T> void attempt(
             int number,
             IntFunction<Duration> pause,
             Supplier<CompletionStage<T>> request,
             Predicate<Attempt<T>> again,
             CompletableFuture<T> result) {
         if (result.isDone()) {
-            return result;
+            return;
         }
         boolean isLast = lifetime.isClosed();
         long askedAt = nanos();
@@ -148,7 +152,6 @@ public final class Timers {
                     return failure == null ? result.complete(value) : result.completeExceptionally(failure);
                 })
                 .exceptionally(result::completeExceptionally);
-        return result;
     }
 
     /** Calls an action with the reason when these timers end, unless a future completes before. */
