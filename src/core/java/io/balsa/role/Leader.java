@@ -22,6 +22,7 @@ import io.balsa.role.command.Proposals;
 import io.balsa.role.discovery.JoinRequests;
 import io.balsa.role.election.CheckQuorum;
 import io.balsa.role.election.LeadershipTransfer;
+import io.balsa.role.lease.LeaderLease;
 import io.balsa.role.membership.Reconfiguration;
 import io.balsa.role.membership.Relocation;
 import io.balsa.role.read.LeaderReads;
@@ -30,7 +31,6 @@ import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.replication.Replication;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
-import io.balsa.role.time.Pace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +86,8 @@ final class Leader extends Role implements Replica.Proposer {
         node.history().lead(node.currentTerm(), server.founding().givesId(), server::randomNumber);
         server.reportRole(NAME, Optional.of(node.id()), reason);
         Leader role = new Leader(server);
-        node.clock().heartbeats().start(role::strain);
+        LeaderLease lease = role.replication.lease();
+        node.clock().heartbeats().start(() -> server.strain(lease.needsPromises()));
         server.reportLeadership(new LeaderInspection(
                 role.followers, role.proposals, node.clock().heartbeats()));
         role.appendFirstEntries();
@@ -310,11 +311,6 @@ final class Leader extends Role implements Replica.Proposer {
         return !server.vouching().isOn()
                 || !reads.isIdle()
                 || !followers.needNoHeartbeat(replication.lease().needsPromises());
-    }
-
-    /** A lease does not grow with the delay, so its heartbeats keep their interval. */
-    private Pace.Strain strain() {
-        return replication.lease().needsPromises() ? Pace.Strain.NONE : server.strain();
     }
 
     /**

@@ -97,7 +97,7 @@ final class Server {
         environment.observer().recovered(new NodeInspection(node, view::role));
         vouching.review();
         showPosition();
-        node.clock().hellos().start(this::strain);
+        node.clock().hellos().start(() -> strain(false));
         greet();
         node.recorder().started(node.configuration());
         return node.recorder().observe(Follower.started(this), vouching::beforeMessage, this::afterMessage);
@@ -127,11 +127,11 @@ final class Server {
     }
 
     /** Only the main group measures its timers, so a shard asks its node. */
-    Pace.Strain strain() {
+    Pace.Strain strain(boolean renewsLease) {
         boolean isStrained = presence.isPresent()
                 ? presence.get().host().isStrained()
                 : node.measures().timers().showsShortage(node.clock().now());
-        return isStrained ? new Pace.Strain(node.peers().majorityDelay(), vouching.coversAllPeers()) : Pace.Strain.NONE;
+        return new Pace.Strain(isStrained ? node.peers().majorityDelay() : 0, vouching.coversAllPeers(), renewsLease);
     }
 
     Vouching vouching() {

@@ -60,7 +60,7 @@ final class Pulses {
         this.pace = new Pace(
                 node.settings().timing(),
                 Local.Tick.HEARTBEAT,
-                () -> new Pace.Strain(isShortOfCpu() ? majorityDelay : 0, true),
+                () -> new Pace.Strain(isShortOfCpu() ? majorityDelay : 0, true, false),
                 node.nanos().getAsLong());
     }
 

@@ -12,11 +12,8 @@ import io.balsa.protocol.PreVote;
 import io.balsa.protocol.Pulse;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
-import io.balsa.role.Environment;
 import io.balsa.role.RaftNode;
 import io.balsa.role.time.ElectionTimeout;
-import io.balsa.role.time.Pace;
-import io.balsa.role.time.Ticker;
 import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.HashSet;
@@ -63,7 +60,6 @@ public final class ShardHost extends AbstractBehavior<Object> {
     private final Outages outages = new Outages(running);
     private final Rotation newsRounds = new Rotation(SHARDS_PER_ROUND);
     private final Pulses pulses;
-    private final Ticker ticker;
     private long ticks;
 
     /** The last map of which all supervisors have been told. */
@@ -74,10 +70,8 @@ public final class ShardHost extends AbstractBehavior<Object> {
     /** False while every shard that runs here is known to be in its place. */
     private boolean mayBeChanging;
 
-    private ShardHost(
-            ActorContext<Object> context, ActorContext<RaftMessage> ofLinks, GroupServers servers, Ticker ticker) {
+    private ShardHost(ActorContext<Object> context, ActorContext<RaftMessage> ofLinks, GroupServers servers) {
         super(context);
-        this.ticker = ticker;
         this.pulses = new Pulses(servers.node(), ofLinks, outages::onRow);
         this.servers = servers;
         this.declared = Set.copyOf(servers.shards().declared().groups());
@@ -95,11 +89,9 @@ public final class ShardHost extends AbstractBehavior<Object> {
             servers.node().links().watchConnections(context);
             context.watch(RaftNode.largeMessageReceiver(context));
             return Behaviors.withTimers(timers -> {
-                Environment node = servers.node();
-                Ticker ticker =
-                        new Ticker(timers, Local.Tick.HEARTBEAT, node.settings().timing(), node.nanos());
-                ticker.start(() -> Pace.Strain.NONE);
-                return Behaviors.<Object>setup(own -> new ShardHost(own, context, servers, ticker))
+                timers.startTimerWithFixedDelay(
+                        Local.Tick.HEARTBEAT, servers.node().settings().timing().heartbeat());
+                return Behaviors.<Object>setup(own -> new ShardHost(own, context, servers))
                         .narrow();
             });
         });
@@ -174,7 +166,6 @@ public final class ShardHost extends AbstractBehavior<Object> {
         if (++ticks % Math.max(1, timing.hello().toNanos() / interval) == 0) {
             spreadNews();
         }
-        ticker.done(0);
         return this;
     }
 

@@ -145,16 +145,34 @@ final class SlowPeersTest {
         assertThat(server.role()).isEqualTo(Leader.NAME);
     }
 
-    @Test
-    void ticksDoNotQueueUpWhileAServerIsBusy() {
-        server.lead();
+    /** The lease keeps the configured interval. The first tick for heartbeats is the one that is stuck. */
+    @ParameterizedTest
+    @CsvSource({"true, 190, true", "true, 150, false", "false, 190, false"})
+    void ticksQueueUpInABurstUnlessTheServerIsStarved(boolean isShortOfCpu, int delayMillis, boolean isStarved) {
+        leadSlowly(isShortOfCpu, delayMillis);
+        readUnderLease();
         answeredRoundsIn(300);
 
         server.passWhileSending(900);
 
         List<RaftMessage> sent = server.receivedWithHellos(N2);
-        assertThat(sent).filteredOn(AppendEntries.Request.class::isInstance).hasSizeBetween(1, 2);
-        assertThat(sent).filteredOn(Hello.class::isInstance).hasSize(1);
+        assertThat(sent)
+                .filteredOn(AppendEntries.Request.class::isInstance)
+                .hasSizeBetween(isStarved ? 1 : 9, isStarved ? 2 : 9);
+        assertThat(sent).filteredOn(Hello.class::isInstance).hasSize(isStarved ? 1 : 3);
+    }
+
+    @Test
+    void aRequestThatArrivesAfterItsLeaderHasSteppedDownDoesNotPostponeTheElection() {
+        heartbeat();
+        announce(1_000);
+        server.tell(new PreVote.Request(voiceOf(N2), server.term() + 1, EntryId.NONE));
+
+        heartbeat();
+
+        assertThat(timeUntil(PreCandidate.NAME))
+                .as("the promise still binds it")
+                .isBetween(500, 700);
     }
 
     private void leadSlowly(boolean isShortOfCpu, int delayMillis) {

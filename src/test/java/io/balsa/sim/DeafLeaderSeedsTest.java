@@ -99,13 +99,18 @@ final class DeafLeaderSeedsTest {
         assertThat(deaf.untilReplaced()).isLessThan(isolated.untilReplaced().plus(deaf.timeout()));
     }
 
-    /** The checks of the cluster fail if a server is elected while the old leader serves a read under its lease. */
+    /** The promise began with the last heartbeat, one interval before the leader stepped down. */
     @ParameterizedTest
     @MethodSource("seeds")
     void underALeaseTheFollowersWaitOnlyForTheEndOfTheirPromise(long seed) {
         Failover isolated = group(seed, true).cutOffLeader(true);
         Failover deaf = group(seed, true).cutOffLeader(false);
 
+        Duration promise = ShippedTimings.TIMING.electionMin();
+        assertThat(deaf.untilReplaced().minus(deaf.untilStepDown()))
+                .isBetween(
+                        promise.minus(ShippedTimings.TIMING.heartbeat()),
+                        promise.plus(deaf.timeout().dividedBy(6)));
         assertThat(deaf.untilReplaced()).isLessThan(isolated.untilReplaced().plus(deaf.timeout()));
     }
 

@@ -72,7 +72,7 @@ final class StarvedShardsSeedsTest {
         cluster.nodes().forEach(node -> node.useProcessor(Optional.empty()));
         cluster.bootAll();
         shards.awaitRest();
-        assertReached("slowedHeartbeats", "slowestHeartbeats", "hastenedHeartbeats", "slowedPulses");
+        assertReached("slowedHeartbeats", "slowestHeartbeats", "slowedPulses");
     }
 
     /** No processor is slow here, so only the number of shards that are awake slows their ticks down. */

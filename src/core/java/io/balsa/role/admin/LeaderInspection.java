@@ -39,6 +39,6 @@ public record LeaderInspection(Followers followers, Proposals proposals, Ticker 
 
     @Override
     public Duration tickInterval() {
-        return Duration.ofNanos(heartbeats.span());
+        return heartbeats.interval();
     }
 }

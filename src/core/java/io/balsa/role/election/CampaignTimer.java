@@ -32,7 +32,7 @@ public final class CampaignTimer {
     /** Whether the leader's connection has ended since its last message. */
     private boolean closed;
 
-    /** Whether the leader has asked for pre-votes since its last message as a leader. */
+    /** Whether the leader has asked for pre-votes, after which it never leads in this term again. */
     private boolean steppedDown;
 
     /** Whether the timer fires before the election timeout. */
@@ -45,8 +45,11 @@ public final class CampaignTimer {
         this.node = node;
     }
 
-    /** The leader was heard: restarts the election timer. */
+    /** The leader was heard: restarts the election timer, unless it has stepped down since it sent the message. */
     public void onLeaderHeard(NodeId leader) {
+        if (steppedDown) {
+            return;
+        }
         leaderHeard = node.clock().now();
         forgetDoubts();
         if (!vouched) {
@@ -59,7 +62,6 @@ public final class CampaignTimer {
         deferredToPreferred = false;
         timeoutsInARow = 0;
         closed = false;
-        steppedDown = false;
         isEarly = false;
     }
 
@@ -108,8 +110,8 @@ public final class CampaignTimer {
     }
 
     /**
-     * The leader asks for pre-votes, so it leads no longer. If it hears the answers, it is elected again within a round
-     * trip. After that time the first in line campaigns. Promises to the leader remain in force.
+     * The leader asks for pre-votes, so it leads no longer. If it hears the answers, it wins again, so the first in
+     * line waits for a round trip and a heartbeat interval before it campaigns. Promises to the leader remain in force.
      */
     public void onLeaderCampaigns(NodeId leader) {
         steppedDown = true;

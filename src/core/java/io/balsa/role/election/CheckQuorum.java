@@ -36,10 +36,11 @@ public final class CheckQuorum {
         long now = clock.now();
         ElectionTimeout timeout = clock.electionTimeout();
         double unit = (double) timeout.max().toNanos();
-        double withoutPause =
+        // A longer gap is a pause of this process, and counts only in part.
+        double sinceHeartbeat =
                 (double) Math.min(now - lastHeartbeat, timeout.min().toNanos() / 3) / unit;
         double silence = ((double) now - (double) quorumHeard) / unit;
-        askedInVain = quorumHeard >= lastHeartbeat ? 0 : Math.min(askedInVain + withoutPause, silence);
+        askedInVain = quorumHeard >= lastHeartbeat ? 0 : Math.min(askedInVain + sinceHeartbeat, silence);
         lastHeartbeat = now;
         return askedInVain >= 0.5
                 && !clock.isWithin(timeout.max().minus(clock.timing().heartbeat()), quorumHeard);

@@ -87,7 +87,7 @@ public interface Observer {
         /** The bytes of the commands that are not committed yet. */
         long pendingBytes();
 
-        /** The time from the leader's last tick to its next. */
+        /** The time from the leader's last tick to its next; zero while it rests. */
         Duration tickInterval();
     }
 }

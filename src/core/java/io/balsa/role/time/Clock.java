@@ -202,7 +202,7 @@ public final class Clock {
         arm(between(timing.electionMin().minus(early), timing.electionMax().minus(early)));
     }
 
-    /** Lets the election timer fire before its timeout, because the leader's connection has ended. */
+    /** Lets the election timer fire before its timeout, because the leader is known or likely to be gone. */
     public void armEarlyElection(Duration wait) {
         earlySince = OptionalLong.of(now() + wait.toNanos());
         earlyRetries = 0;

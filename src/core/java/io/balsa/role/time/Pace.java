@@ -44,10 +44,9 @@ public final class Pace {
      *
      * @param delay the delay of messages while the node is short of CPU or has many shards awake; otherwise 0
      * @param isAnnounced whether all receivers rely on pulses, each of which tells them that delay
+     * @param renewsLease whether the work renews a lease, which does not grow with the delay
      */
-    public record Strain(long delay, boolean isAnnounced) {
-        public static final Strain NONE = new Strain(0, false);
-    }
+    public record Strain(long delay, boolean isAnnounced, boolean renewsLease) {}
 
     /**
      * The first work is due after the configured interval.
@@ -102,6 +101,15 @@ public final class Pace {
         return left < before;
     }
 
+    /**
+     * Whether a periodic timer may drive the work. Its ticks queue up between the messages of a burst, so heartbeats go
+     * on while the server works through it. On a starved node they would fill the mailbox, so that ends when the delay
+     * has lengthened the timeouts.
+     */
+    public boolean isSteady() {
+        return span == configured && strain.get().delay() <= ElectionTimeout.harmlessDelay(timing);
+    }
+
     public boolean isResting() {
         return isResting;
     }
@@ -111,14 +119,16 @@ public final class Pace {
         return span;
     }
 
-    /** No timer waits for the hello messages that pulses have replaced, so these follow the delay without a limit. */
+    /** A hello tick repeats messages and reads. No election waits for it, so it follows the delay without a limit. */
     private long interval() {
-        Strain now = strain.get();
-        if (work == Tick.HELLO) {
-            return now.isAnnounced() ? configured * (1 + now.delay() / configured) : configured;
+        Strain load = strain.get();
+        if (load.renewsLease()) {
+            return configured;
+        } else if (work == Tick.HELLO) {
+            return load.isAnnounced() ? configured * (1 + load.delay() / configured) : configured;
         }
         return heartbeatInterval(
-                timing, now.isAnnounced() ? now.delay() : Math.min(now.delay(), SLOWEST_UNANNOUNCED * configured));
+                timing, load.isAnnounced() ? load.delay() : Math.min(load.delay(), SLOWEST_UNANNOUNCED * configured));
     }
 
     /**

@@ -10,10 +10,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/**
- * A timer that fires when its {@link Pace} says so. Each tick starts the timer for the next, so ticks cannot queue up
- * in a mailbox, as those of a periodic timer would on a starved node.
- */
+/** A timer that fires when its {@link Pace} says so. */
 @InternalApi
 public final class Ticker {
 
@@ -25,9 +22,9 @@ public final class Ticker {
     private final Timing timing;
     private final LongSupplier nanos;
     private Optional<Pace> pace = Optional.empty();
+    private boolean isPeriodic;
 
-    /** @param tick the key and the message of the timer: {@code HEARTBEAT} or {@code HELLO} */
-    public Ticker(TimerScheduler<RaftMessage> timers, Tick tick, Timing timing, LongSupplier nanos) {
+    Ticker(TimerScheduler<RaftMessage> timers, Tick tick, Timing timing, LongSupplier nanos) {
         this.timers = timers;
         this.tick = tick;
         this.timing = timing;
@@ -46,8 +43,14 @@ public final class Ticker {
 
     /** Call it at the end of each tick; see {@link Pace#done}. */
     public void done(long untilWork) {
-        pace.orElseThrow().done(nanos.getAsLong(), untilWork);
-        arm();
+        Pace next = pace.orElseThrow();
+        next.done(nanos.getAsLong(), untilWork);
+        if (!next.isSteady()) {
+            arm();
+        } else if (!isPeriodic) {
+            isPeriodic = true;
+            timers.startTimerWithFixedDelay(tick, tick, Duration.ofNanos(next.span()));
+        }
     }
 
     /** See {@link Pace#hasten}. A timer that is stopped stays so. */
@@ -61,12 +64,14 @@ public final class Ticker {
         return pace.isPresent() && pace.get().isResting();
     }
 
-    /** Returns the length of the present interval or rest in nanoseconds; 0 if the timer is stopped. */
-    public long span() {
-        return pace.map(Pace::span).orElse(0L);
+    /** Returns the present interval; zero while the timer rests or is stopped. */
+    public Duration interval() {
+        return Duration.ofNanos(pace.isEmpty() || isResting() ? 0 : pace.get().span());
     }
 
+    /** Starts the timer for one tick, and so discards those that wait in the mailbox. */
     private void arm() {
+        isPeriodic = false;
         long wait = pace.orElseThrow().untilDue(nanos.getAsLong());
         if (wait == Pace.NEVER) {
             timers.cancel(tick);

@@ -16,8 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PaceTest {
     private static final Timing TIMING = ShippedTimings.TIMING;
     private static final long HEARTBEAT = TIMING.heartbeat().toNanos();
+    private static final Pace.Strain NONE = new Pace.Strain(0, false, false);
 
-    private Pace.Strain strain = Pace.Strain.NONE;
+    private Pace.Strain strain = NONE;
     private long now = -MILLISECONDS.toNanos(150); // a monotonic clock may begin anywhere
     private Pace pace = paceOf(TIMING);
 
@@ -25,7 +26,7 @@ final class PaceTest {
     @ValueSource(ints = {0, 101, 160, 250, 400, 900, 5_000, 60_000})
     void aHeartbeatThatIsLateByTheDelayStillComesBeforeTheTimeout(int delayMillis) {
         long delay = MILLISECONDS.toNanos(delayMillis);
-        strain = new Pace.Strain(delay, true);
+        strain = new Pace.Strain(delay, true, false);
         for (Timing timing : List.of(TIMING, SimSettings.timing(600))) {
             pace = paceOf(timing);
             long timeout = ElectionTimeout.forDelay(timing, delay).min().toNanos();
@@ -39,7 +40,7 @@ final class PaceTest {
 
     @Test
     void followersThatDoNotKnowTheDelayGetAHeartbeatWithinTheConfiguredTimeout() {
-        strain = new Pace.Strain(Duration.ofSeconds(5).toNanos(), false);
+        strain = new Pace.Strain(Duration.ofSeconds(5).toNanos(), false, false);
 
         assertThat(tickWhenDue(0))
                 .isStrictlyBetween(HEARTBEAT, TIMING.electionMin().toNanos());
@@ -50,16 +51,16 @@ final class PaceTest {
         long delay = Duration.ofSeconds(5).toNanos();
         pace = new Pace(TIMING, Tick.HELLO, () -> strain, now);
 
-        strain = new Pace.Strain(delay, false);
+        strain = new Pace.Strain(delay, false, false);
         assertThat(tickWhenDue(0)).isEqualTo(TIMING.hello().toNanos());
 
-        strain = new Pace.Strain(delay, true);
+        strain = new Pace.Strain(delay, true, false);
         assertThat(tickWhenDue(0)).isGreaterThanOrEqualTo(delay);
     }
 
     @Test
     void theTimeInAMailboxDoesNotAddToTheInterval() {
-        strain = new Pace.Strain(4 * HEARTBEAT, true);
+        strain = new Pace.Strain(4 * HEARTBEAT, true, false);
         long late = 2 * HEARTBEAT;
 
         assertThat(tickWhenDue(late) + late).isEqualTo(tickWhenDue(0));
@@ -73,12 +74,12 @@ final class PaceTest {
 
     @Test
     void aLongIntervalEndsWhenTheStrainDoes() {
-        strain = new Pace.Strain(10 * HEARTBEAT, true);
+        strain = new Pace.Strain(10 * HEARTBEAT, true, false);
         tickWhenDue(0);
         now += 3 * HEARTBEAT;
         assertThat(pace.hasten(now)).isFalse();
 
-        strain = Pace.Strain.NONE;
+        strain = NONE;
 
         assertThat(pace.hasten(now)).isTrue();
         assertThat(pace.untilDue(now)).isZero();

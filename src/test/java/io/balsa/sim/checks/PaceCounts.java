@@ -19,7 +19,7 @@ import java.util.function.Function;
  * <ul>
  *   <li>{@code slowedHeartbeats}: a leader has sent a request while its interval was longer than configured.
  *   <li>{@code slowestHeartbeats}: the interval was more than four times as long, as only pulses allow.
- *   <li>{@code hastenedHeartbeats}: an interval or a rest has ended early.
+ *   <li>{@code hastenedHeartbeats}: a long interval has ended early.
  *   <li>{@code slowedPulses}: a pulse has announced a longer interval.
  * </ul>
  */
@@ -48,7 +48,7 @@ public final class PaceCounts implements SimNetwork.Tap {
                     Optional.ofNullable(planned.remove(leaderOf(request))).orElse(interval);
             count("slowedHeartbeats", interval.compareTo(configured) > 0);
             count("slowestHeartbeats", interval.compareTo(configured.multipliedBy(4)) > 0);
-            count("hastenedHeartbeats", interval.compareTo(before) < 0);
+            count("hastenedHeartbeats", !interval.isZero() && interval.compareTo(before) < 0);
         }
     }
 
