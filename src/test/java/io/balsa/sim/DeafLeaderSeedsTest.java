@@ -8,7 +8,9 @@ import io.balsa.protocol.Local;
 import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterEnvironment;
+import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.fixture.ShippedTimings;
+import io.balsa.sim.fixture.SimProcessor;
 import io.balsa.sim.load.LeaseReader;
 import io.balsa.sim.network.NetworkConditions;
 import io.balsa.sim.network.SimRoute;
@@ -127,6 +129,26 @@ final class DeafLeaderSeedsTest {
                         new Local.Resign(cluster.environment().system().actors().ignoreRef()));
 
         assertReplacedAtOnce(groupOf(cluster).cutOffLeader(false), ShippedTimings.TIMING.heartbeat());
+    }
+
+    /** Its heartbeats are up to 400 ms apart. It reads the last answers late, by a sixth of the timeout at most. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aStarvedLeaderNeedsOnlyOneTimeoutToStepDown(long seed) {
+        Cluster cluster = cluster(seed);
+        SplittableRandom random = new SplittableRandom(seed);
+        Duration task = Duration.ofMillis(random.nextInt(40, 60));
+        cluster.servers()
+                .forEach(server ->
+                        server.useProcessor(Optional.of(new SimProcessor(random.split(), task, Duration.ZERO, 0))));
+        cluster.runFor(Duration.ofSeconds(20));
+        ClusterServer leader = cluster.server(cluster.leader());
+        cluster.until(() -> leader.leadership().tickInterval().toMillis() > 100, "heartbeats slow down");
+
+        Failover deaf = groupOf(cluster).cutOffLeader(false);
+
+        assertThat(deaf.untilStepDown())
+                .isLessThan(deaf.timeout().multipliedBy(7).dividedBy(6).plusMillis(400));
     }
 
     /**
