@@ -6,6 +6,7 @@ import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.client.delivery.SingleRequest;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.config.JarVersions;
 import io.balsa.config.ModulePath;
@@ -125,7 +126,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     @LowLevel
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
         Objects.requireNonNull(command, "command");
-        return runtime.sendChange(answer -> transport.submit(session, sequence, command, answer));
+        return runtime.sendChange(answer -> transport.send(SingleRequest.submit(session, sequence, command), answer));
     }
 
     @Override
@@ -177,7 +178,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /** Opens a session for {@link #submit(long, long, byte[])}. */
     @LowLevel
     public CompletionStage<Long> openSession() {
-        return runtime.sendHarmless(transport::openSession);
+        return runtime.sendHarmless(answer -> transport.send(SingleRequest.openSession(), answer));
     }
 
     /**

@@ -16,7 +16,6 @@ import io.balsa.config.HttpClientSettings;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.protocol.reply.ClientReply;
 import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Log;
 import io.balsa.threads.Waits;
@@ -96,19 +95,8 @@ final class HttpTransport implements Transport {
     }
 
     @Override
-    public void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer) {
-        run(() -> send(SingleRequest.submit(session, sequence, command), answer));
-    }
-
-    @Override
-    public void submitKept(
-            long session,
-            long sequence,
-            long firstUnacknowledged,
-            byte[] command,
-            Consumer<? super Outcome<Applied>> answer) {
-        SingleRequest.RequestSpec<Applied> spec = SingleRequest.submit(session, sequence, firstUnacknowledged, command);
-        run(() -> requestQueue.keptRequest(spec, answer).ifPresent(dispatcher::accept));
+    public <T> void send(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
+        run(() -> requestQueue.singleRequest(spec, answer).ifPresent(dispatcher::accept));
     }
 
     @Override
@@ -121,23 +109,6 @@ final class HttpTransport implements Transport {
         if (!watches.share(query, answer)) {
             await(query, Consistency.STALE, wait, answer);
         }
-    }
-
-    @Override
-    public void openSession(Consumer<? super Outcome<Long>> answer) {
-        run(() -> send(SingleRequest.openSession(), answer));
-    }
-
-    @Override
-    public void openKept(Duration expireAfter, Consumer<? super Outcome<ClientReply.SessionOpened>> answer) {
-        SingleRequest.RequestSpec<ClientReply.SessionOpened> spec =
-                SingleRequest.openSession(Optional.of(expireAfter), opened -> opened);
-        run(() -> send(spec, answer));
-    }
-
-    @Override
-    public void closeSession(long session, Consumer<? super Outcome<Long>> answer) {
-        run(() -> send(SingleRequest.closeSession(session), answer));
     }
 
     @Override
@@ -185,10 +156,6 @@ final class HttpTransport implements Transport {
     @Override
     public CompletionStage<?> ended() {
         return ended;
-    }
-
-    private <T> void send(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
-        requestQueue.singleRequest(spec, answer).ifPresent(dispatcher::accept);
     }
 
     private void run(Runnable task) {
@@ -275,7 +242,9 @@ final class HttpTransport implements Transport {
         pendingClose = Optional.empty();
         OptionalLong session = dispatcher.releaseSession();
         if (session.isPresent()) {
-            send(SingleRequest.closeSession(session.getAsLong()), answer);
+            requestQueue
+                    .singleRequest(SingleRequest.closeSession(session.getAsLong()), answer)
+                    .ifPresent(dispatcher::accept);
         } else {
             answer.accept(new Outcome.Done<>(0L));
         }

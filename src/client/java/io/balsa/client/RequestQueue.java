@@ -110,24 +110,13 @@ public final class RequestQueue {
     /**
      * Creates a request that is sent alone. Returns nothing, and reports the refusal, when the queue is full or the
      * request is too large.
+     *
+     * <p>A command of a {@link KeptSession} is accepted even when the queue is full, so that a flood of other commands
+     * cannot make the session lose its locks. It needs no reservation, because the session holds it in memory anyway.
      */
     public <T> Optional<SingleRequest<T>> singleRequest(
             SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
-        return singleRequest(spec, spec.bytes() + Call.OVERHEAD, answer);
-    }
-
-    /**
-     * Creates a request of a {@link KeptSession}. It is accepted even when the queue is full, so that a flood of other
-     * commands cannot make the session lose its locks. It needs no reservation, because the session holds the command
-     * in memory anyway.
-     */
-    public <T> Optional<SingleRequest<T>> keptRequest(
-            SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
-        return singleRequest(spec, 0, answer);
-    }
-
-    private <T> Optional<SingleRequest<T>> singleRequest(
-            SingleRequest.RequestSpec<T> spec, long cost, Consumer<? super Outcome<T>> answer) {
+        long cost = spec.isKept() ? 0 : spec.bytes() + Call.OVERHEAD;
         if (spec.bytes() > settings.maxCommandBytes() + Request.ROOM) {
             answer.accept(tooLarge(spec.bytes()));
             return Optional.empty();

@@ -5,12 +5,14 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.client.delivery.SingleRequest;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -23,20 +25,22 @@ import java.util.function.Consumer;
  */
 @InternalApi
 public interface Transport {
-    /** Applies a command at most once for this session and sequence, even if other clients send the same pair. */
-    void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer);
+    /** Sends a request that is never part of a batch. */
+    <T> void send(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer);
 
     /**
      * Applies a command of a {@link KeptSession}.
      *
      * @param firstUnacknowledged the client has the replies to all commands below this sequence
      */
-    void submitKept(
+    default void submitKept(
             long session,
             long sequence,
             long firstUnacknowledged,
             byte[] command,
-            Consumer<? super Outcome<Applied>> answer);
+            Consumer<? super Outcome<Applied>> answer) {
+        send(SingleRequest.submit(session, sequence, firstUnacknowledged, command), answer);
+    }
 
     /** Queries the state machine, and lets the leader wait for a change before it answers. */
     void await(byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer);
@@ -49,12 +53,14 @@ public interface Transport {
         await(query, Consistency.LINEARIZABLE, wait, answer);
     }
 
-    void openSession(Consumer<? super Outcome<Long>> answer);
-
     /** Opens a session that expires soon when it is not used. */
-    void openKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer);
+    default void openKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer) {
+        send(SingleRequest.openSession(Optional.of(expireAfter), opened -> opened), answer);
+    }
 
-    void closeSession(long session, Consumer<? super Outcome<Long>> answer);
+    default void closeSession(long session, Consumer<? super Outcome<Long>> answer) {
+        send(SingleRequest.closeSession(session), answer);
+    }
 
     /** Closes the client's own session, if it has one, when all requests are answered. */
     void releaseSession(Consumer<? super Outcome<Long>> answer);

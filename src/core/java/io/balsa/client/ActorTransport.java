@@ -5,10 +5,10 @@ import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RelayedRequest;
+import io.balsa.client.delivery.SingleRequest;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,38 +47,13 @@ public class ActorTransport implements Transport {
     }
 
     @Override
-    public void submit(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer) {
-        tell(new RaftClient.SubmitAs(session, sequence, command, answer));
-    }
-
-    @Override
-    public void submitKept(
-            long session,
-            long sequence,
-            long firstUnacknowledged,
-            byte[] command,
-            Consumer<? super Outcome<Applied>> answer) {
-        tell(new RaftClient.SubmitKept(session, sequence, firstUnacknowledged, command, answer));
+    public <T> void send(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
+        tell(new RaftClient.Send<>(spec, answer));
     }
 
     @Override
     public void await(byte[] query, Consistency consistency, Duration wait, Consumer<? super Outcome<Applied>> answer) {
         tell(new RaftClient.Await(query, consistency, wait, answer));
-    }
-
-    @Override
-    public void openSession(Consumer<? super Outcome<Long>> answer) {
-        tell(new RaftClient.OpenSession(answer));
-    }
-
-    @Override
-    public void openKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer) {
-        tell(new RaftClient.OpenKept(expireAfter, answer));
-    }
-
-    @Override
-    public void closeSession(long session, Consumer<? super Outcome<Long>> answer) {
-        tell(new RaftClient.CloseSession(session, answer));
     }
 
     @Override

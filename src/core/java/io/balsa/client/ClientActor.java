@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import io.balsa.Applied;
 import io.balsa.client.RaftClient.AdminReplied;
 import io.balsa.client.RaftClient.Ask;
 import io.balsa.client.RaftClient.AskLog;
@@ -14,7 +13,6 @@ import io.balsa.client.RaftClient.LearnMembers;
 import io.balsa.client.RaftClient.Leave;
 import io.balsa.client.RaftClient.ListServers;
 import io.balsa.client.RaftClient.OfSubscription;
-import io.balsa.client.RaftClient.OpenKept;
 import io.balsa.client.RaftClient.OpenSession;
 import io.balsa.client.RaftClient.Query;
 import io.balsa.client.RaftClient.Relay;
@@ -24,7 +22,6 @@ import io.balsa.client.RaftClient.Setup;
 import io.balsa.client.RaftClient.Signal;
 import io.balsa.client.RaftClient.Submit;
 import io.balsa.client.RaftClient.SubmitAs;
-import io.balsa.client.RaftClient.SubmitKept;
 import io.balsa.client.RaftClient.Subscribe;
 import io.balsa.client.RaftClient.SubscribeAsync;
 import io.balsa.client.delivery.InFlightRequests;
@@ -111,12 +108,12 @@ final class ClientActor {
                 .onMessage(Submit.class, this::onSubmit)
                 .onMessage(SubmitAs.class, this::onSubmitAs)
                 .onMessage(Query.class, this::onQuery)
-                .onMessage(OpenSession.class, this::onOpenSession)
-                .onMessage(OpenKept.class, this::onOpenKept)
-                .onMessage(SubmitKept.class, this::onSubmitKept)
+                .onMessage(OpenSession.class, open -> send(SingleRequest.openSession(), open.answer()))
+                .onMessage(RaftClient.Send.class, request -> onSingleRequest((RaftClient.Send<?>) request))
                 .onMessage(Relay.class, this::onRelay)
                 .onMessage(Await.class, this::onAwait)
-                .onMessage(CloseSession.class, this::onCloseSession)
+                .onMessage(
+                        CloseSession.class, close -> send(SingleRequest.closeSession(close.session()), close.answer()))
                 .onMessage(Leave.class, this::onLeave)
                 .onMessage(ReleaseSession.class, request -> closeSessionWhenIdle(request.answer()));
         return otherRules(requests).build();
@@ -160,21 +157,6 @@ final class ClientActor {
         return send(SingleRequest.submit(submit.session(), submit.sequence(), submit.command()), submit.answer());
     }
 
-    private Behavior<Command> onOpenSession(OpenSession open) {
-        return send(SingleRequest.openSession(), open.answer());
-    }
-
-    private Behavior<Command> onOpenKept(OpenKept open) {
-        return send(SingleRequest.openSession(Optional.of(open.expireAfter()), opened -> opened), open.answer());
-    }
-
-    private Behavior<Command> onSubmitKept(SubmitKept submit) {
-        SingleRequest.RequestSpec<Applied> spec = SingleRequest.submit(
-                submit.session(), submit.sequence(), submit.firstUnacknowledged(), submit.command());
-        requestQueue.keptRequest(spec, guarded(submit.answer())).ifPresent(dispatcher::accept);
-        return sendSoon();
-    }
-
     private Behavior<Command> onAwait(Await request) {
         requestQueue
                 .waitingQuery(request.query(), request.consistency(), request.atMost(), guarded(request.answer()))
@@ -187,8 +169,8 @@ final class ClientActor {
         return sendSoon();
     }
 
-    private Behavior<Command> onCloseSession(CloseSession close) {
-        return send(SingleRequest.closeSession(close.session()), close.answer());
+    private <T> Behavior<Command> onSingleRequest(RaftClient.Send<T> request) {
+        return send(request.spec(), request.answer());
     }
 
     private <T> Behavior<Command> send(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {

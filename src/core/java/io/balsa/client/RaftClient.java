@@ -7,6 +7,7 @@ import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RelayedRequest;
+import io.balsa.client.delivery.SingleRequest;
 import io.balsa.client.link.Dialer;
 import io.balsa.client.link.RemoteDialer;
 import io.balsa.config.ClientSettings;
@@ -17,7 +18,6 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
-import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,27 +62,14 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
             implements Command {}
 
     /**
-     * Applies a command of a session that one client keeps alive.
-     *
-     * @param firstUnacknowledged the client has the replies to all commands below this sequence
-     */
-    record SubmitKept(
-            long session,
-            long sequence,
-            long firstUnacknowledged,
-            byte[] command,
-            Consumer<? super Outcome<Applied>> answer)
-            implements Command {}
-
-    /**
      * Queries the state machine, and lets the leader wait for a change before it answers. The index of the answer is
      * the last index that was applied to the queried state.
      */
     record Await(byte[] query, Consistency consistency, Duration atMost, Consumer<? super Outcome<Applied>> answer)
             implements Command {}
 
-    /** Opens a session that expires soon when it is not used. */
-    record OpenKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer) implements Command {}
+    /** Sends a request that is never part of a batch. */
+    record Send<T>(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) implements Command {}
 
     /** Queries the state machine. The index of the answer is the last index that was applied to the queried state. */
     public record Query(byte[] query, Freshness freshness, Consumer<? super Outcome<Applied>> answer)

@@ -63,11 +63,11 @@ public final class InMemoryMachines {
 
     public InMemoryMachines(ActorTestKit kit) {
         machines.formatLevel(FormatLevel.THIRD, index);
-        ActorRef<RaftClient.Command> client = kit.spawn(Behaviors.receiveMessage(message -> {
+        ActorRef<Object> client = kit.spawn(Behaviors.receiveMessage(message -> {
             receive(message);
             return Behaviors.same();
         }));
-        connection = ActorTransport.connection(client, requestQueue);
+        connection = ReadableTransport.open(client, requestQueue);
         requestQueue.setWaker(this::answerQueries);
     }
 
@@ -181,17 +181,17 @@ public final class InMemoryMachines {
         return asked.tryAcquire(times, 30, TimeUnit.SECONDS);
     }
 
-    private synchronized void receive(RaftClient.Command message) {
+    private synchronized void receive(Object message) {
         if (refusal.isPresent()) {
             refuse(message);
-        } else if (message instanceof RaftClient.OpenKept open && unansweredOpenings > 0) {
+        } else if (message instanceof ReadableTransport.OpenKept open && unansweredOpenings > 0) {
             unansweredOpenings--;
             open.answer().accept(new Outcome.Unknown<>("no server answers"));
-        } else if (message instanceof RaftClient.OpenKept open) {
+        } else if (message instanceof ReadableTransport.OpenKept open) {
             sessions.add(++index);
             Optional<Long> expireAfter = Optional.of(open.expireAfter().toMillis());
             open.answer().accept(new Outcome.Done<>(new SessionOpened(0, index, expireAfter)));
-        } else if (message instanceof RaftClient.SubmitKept submit) {
+        } else if (message instanceof ReadableTransport.SubmitKept submit) {
             onSubmit(submit);
         } else if (message instanceof RaftClient.Await request) {
             onAwait(request);
@@ -213,10 +213,10 @@ public final class InMemoryMachines {
         asked.release();
     }
 
-    private void refuse(RaftClient.Command message) {
-        if (message instanceof RaftClient.OpenKept open) {
+    private void refuse(Object message) {
+        if (message instanceof ReadableTransport.OpenKept open) {
             open.answer().accept(refusal());
-        } else if (message instanceof RaftClient.SubmitKept submit) {
+        } else if (message instanceof ReadableTransport.SubmitKept submit) {
             submit.answer().accept(refusal());
         } else if (message instanceof RaftClient.Await request) {
             request.answer().accept(refusal());
@@ -230,7 +230,7 @@ public final class InMemoryMachines {
         return new Outcome.Refused<>(refusal.orElseThrow(), "the test refuses it");
     }
 
-    private void onSubmit(RaftClient.SubmitKept submit) {
+    private void onSubmit(ReadableTransport.SubmitKept submit) {
         Outcome<Applied> outcome = apply(submit);
         boolean isRenewal = Arrays.equals(submit.command(), MachineAddress.renewal());
         renewals += isRenewal ? 1 : 0;
@@ -240,7 +240,7 @@ public final class InMemoryMachines {
         applied.release(isRenewal ? 0 : 1);
     }
 
-    private Outcome<Applied> apply(RaftClient.SubmitKept submit) {
+    private Outcome<Applied> apply(ReadableTransport.SubmitKept submit) {
         if (!sessions.contains(submit.session())) {
             return new Outcome.Refused<>(Outcome.Refusal.SESSION_EXPIRED, "the test has ended it");
         }

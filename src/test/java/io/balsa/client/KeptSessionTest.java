@@ -37,12 +37,12 @@ final class KeptSessionTest {
     /** So short that the session must be renewed, or is lost, within the test. */
     private static final long SHORT = 300;
 
-    private final TestProbe<RaftClient.Command> client = KIT.createTestProbe();
+    private final TestProbe<Object> client = KIT.createTestProbe();
     private final Connection connection = connection(ClientEnvironment.REAL);
 
     private Connection connection(ClientEnvironment environment) {
         ClientSettings settings = new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false);
-        return ActorTransport.connection(client.getRef(), new RequestQueue(settings, environment));
+        return ReadableTransport.open(client.getRef(), new RequestQueue(settings, environment));
     }
 
     @AfterAll
@@ -54,7 +54,7 @@ final class KeptSessionTest {
     void aCommandIsRepeatedWithItsSequenceUntilItIsAnswered() {
         KeptSession session = open(LONG);
         CompletionStage<Applied> applied = session.submit(bytes("a"));
-        RaftClient.SubmitKept first = submitted();
+        ReadableTransport.SubmitKept first = submitted();
         assertThat(first.session()).isEqualTo(SESSION);
         first.answer().accept(new Outcome.Unavailable<>("no leader"));
         submitted(first).answer().accept(new Outcome.Unknown<>("it was sent"));
@@ -70,7 +70,7 @@ final class KeptSessionTest {
         KeptSession session = open(LONG);
         session.submit(bytes("a"));
         session.submit(bytes("b"));
-        RaftClient.SubmitKept first = submitted();
+        ReadableTransport.SubmitKept first = submitted();
         submitted().answer().accept(new Outcome.Done<>(new Applied(2, bytes("b"))));
 
         session.submit(bytes("c"));
@@ -87,7 +87,7 @@ final class KeptSessionTest {
         KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), 1000);
         for (int i = 0; i < 5; i++) {
             timers.passMillis(334);
-            RaftClient.SubmitKept renewal = submitted();
+            ReadableTransport.SubmitKept renewal = submitted();
             assertThat(renewal.command()).isEqualTo(MachineAddress.renewal());
             renewal.answer().accept(new Outcome.Done<>(new Applied(i, MachineAddress.unknown())));
         }
@@ -102,7 +102,7 @@ final class KeptSessionTest {
         ManualTimers timers = new ManualTimers();
         KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(10)), 10_000);
         timers.passMillis(2800);
-        RaftClient.SubmitKept renewal = submitted();
+        ReadableTransport.SubmitKept renewal = submitted();
         timers.passMillis(1000);
         renewal.answer().accept(new Outcome.Done<>(new Applied(1, MachineAddress.unknown())));
 
@@ -114,7 +114,7 @@ final class KeptSessionTest {
         ManualTimers timers = new ManualTimers();
         KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(10)), 10_000);
         timers.passMillis(2800);
-        RaftClient.SubmitKept copy = submitted();
+        ReadableTransport.SubmitKept copy = submitted();
         for (int i = 0; i < 3; i++) {
             timers.passMillis(1400);
             copy = submitted(copy);
@@ -131,7 +131,7 @@ final class KeptSessionTest {
         ManualTimers timers = new ManualTimers();
         KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), 1000);
         timers.passMillis(400);
-        RaftClient.SubmitKept lost = submitted();
+        ReadableTransport.SubmitKept lost = submitted();
 
         timers.passMillis(200);
         submitted(lost).answer().accept(new Outcome.Done<>(new Applied(1, MachineAddress.unknown())));
@@ -161,7 +161,7 @@ final class KeptSessionTest {
         ManualTimers timers = new ManualTimers();
         KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), SHORT);
         timers.passMillis(SHORT);
-        RaftClient.SubmitKept renewal = submitted();
+        ReadableTransport.SubmitKept renewal = submitted();
         assertThat(session.ended().toCompletableFuture()).succeedsWithin(LIMIT);
 
         renewal.answer().accept(new Outcome.Done<>(new Applied(1, MachineAddress.unknown())));
@@ -198,7 +198,7 @@ final class KeptSessionTest {
     @Test
     void aCommandThatMayHaveBeenAppliedOutlastsARefusalOfTheClient() {
         CompletionStage<Applied> applied = open(LONG).submit(bytes("a"));
-        RaftClient.SubmitKept first = submitted();
+        ReadableTransport.SubmitKept first = submitted();
         first.answer().accept(new Outcome.Unknown<>("it was sent"));
 
         submitted(first).answer().accept(new Outcome.Refused<>(Outcome.Refusal.DENIED, "403"));
@@ -260,19 +260,19 @@ final class KeptSessionTest {
     }
 
     private KeptSession opened(CompletionStage<KeptSession> opening, long expireAfterMillis) {
-        client.expectMessageClass(RaftClient.OpenKept.class)
+        client.expectMessageClass(ReadableTransport.OpenKept.class)
                 .answer()
                 .accept(new Outcome.Done<>(new SessionOpened(1, SESSION, Optional.of(expireAfterMillis))));
         return opening.toCompletableFuture().join();
     }
 
-    private RaftClient.SubmitKept submitted() {
-        return client.expectMessageClass(RaftClient.SubmitKept.class, LIMIT);
+    private ReadableTransport.SubmitKept submitted() {
+        return client.expectMessageClass(ReadableTransport.SubmitKept.class, LIMIT);
     }
 
     /** Returns the next attempt, which must be the same command. */
-    private RaftClient.SubmitKept submitted(RaftClient.SubmitKept before) {
-        RaftClient.SubmitKept next = submitted();
+    private ReadableTransport.SubmitKept submitted(ReadableTransport.SubmitKept before) {
+        ReadableTransport.SubmitKept next = submitted();
         assertThat(next.sequence()).isEqualTo(before.sequence());
         assertThat(next.command()).isEqualTo(before.command());
         return next;

@@ -26,10 +26,10 @@ final class MachineClientTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final byte[] PARCEL = "parcel".getBytes(UTF_8);
 
-    private final TestProbe<RaftClient.Command> client = KIT.createTestProbe();
+    private final TestProbe<Object> client = KIT.createTestProbe();
     private final RequestQueue requestQueue = new RequestQueue(
             new ClientSettings(Duration.ofSeconds(5), 8, 1 << 20, 1 << 20, 100, false), System::nanoTime);
-    private final Connection connection = ActorTransport.connection(client.getRef(), requestQueue);
+    private final Connection connection = ReadableTransport.open(client.getRef(), requestQueue);
     private final MachineClient stock = connection.machine("stock");
 
     @AfterAll
@@ -96,7 +96,7 @@ final class MachineClientTest {
     }
 
     private void answer(SessionOpened opened) {
-        client.expectMessageClass(RaftClient.OpenKept.class).answer().accept(new Outcome.Done<>(opened));
+        client.expectMessageClass(ReadableTransport.OpenKept.class).answer().accept(new Outcome.Done<>(opened));
     }
 
     /** Returns the calls that the client would send. */

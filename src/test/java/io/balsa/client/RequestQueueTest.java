@@ -147,10 +147,11 @@ final class RequestQueueTest {
     void aFullQueueStillTakesTheCommandsOfKeptSessions() {
         RequestQueue requestQueue = inbox(1);
         requestQueue.submit(bytes(1));
-        SingleRequest.RequestSpec<Applied> renewal = SingleRequest.submit(1, 1, bytes(2));
+        SingleRequest.RequestSpec<Applied> other = SingleRequest.submit(1, 1, bytes(2));
+        SingleRequest.RequestSpec<Applied> renewal = SingleRequest.submit(1, 1, 1, bytes(2));
 
-        assertThat(requestQueue.singleRequest(renewal, outcome -> {})).isEmpty();
-        assertThat(requestQueue.keptRequest(renewal, outcome -> {})).isPresent();
+        assertThat(requestQueue.singleRequest(other, outcome -> {})).isEmpty();
+        assertThat(requestQueue.singleRequest(renewal, outcome -> {})).isPresent();
     }
 
     @Test

@@ -32,7 +32,12 @@ public final class SingleRequest<T> extends PendingRequest {
      * @param bytes approximate size of the message
      * @param reading converts a reply into an outcome; empty if the reply does not fit this message
      */
-    public record RequestSpec<T>(long bytes, Request message, Function<ClientReply, Optional<Outcome<T>>> reading) {}
+    public record RequestSpec<T>(long bytes, Request message, Function<ClientReply, Optional<Outcome<T>>> reading) {
+        /** Returns whether it is a command of a session that one client keeps. Only those acknowledge replies. */
+        public boolean isKept() {
+            return message instanceof Request.Submit submit && submit.firstUnacknowledged() > 0;
+        }
+    }
 
     public SingleRequest(long deadline, RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
         super(deadline);
