@@ -175,15 +175,17 @@ public final class ConnectionRuntime {
 
     /** Implements {@link Connection#subscribe(long, Consumer)}. */
     CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
-        CompletableFuture<String> closed = new CompletableFuture<>();
-        shared.ifPresent(share -> share.addListener(closed::complete));
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
         Consumer<Delivered> whileOpen =
                 delivered -> Optional.of(delivered).filter(any -> !isClosed()).ifPresent(subscriber);
         Consumer<Delivered> awaited =
                 callbacks.map(thread -> thread.awaited(whileOpen)).orElse(whileOpen);
         return beginForProgram(() -> this.<Void>send(
-                ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, closed, ended, environment())),
-                reason -> isClosedInOrder() ? new Outcome.Done<>(null) : new Outcome.Unavailable<>(reason)));
+                ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, cancelled, ended, environment())),
+                reason -> {
+                    shared.ifPresent(share -> cancelled.complete(null)); // the client goes on without this share
+                    return isClosedInOrder() ? new Outcome.Done<>(null) : new Outcome.Unavailable<>(reason);
+                }));
     }
 
     /** Implements {@link Connection#shards}. */
@@ -210,7 +212,8 @@ public final class ConnectionRuntime {
      */
     public Connection ofShard(Target shard, ShardSet set) {
         ConnectionRuntime child = ofGroup(shard, ShardConnections.dividedBy(requestQueue.settings(), set.count()));
-        shards.endIfRemoved(this, set.name(), child.requestQueue.outages());
+        Connection unshared = newConnection(Optional.empty(), Optional.empty()); // the shard outlives a share
+        shards.endIfRemoved(unshared.runtime(), set.name(), child.requestQueue.outages());
         return child.connection;
     }
 
@@ -241,7 +244,8 @@ public final class ConnectionRuntime {
         }
         callbacks.ifPresent(thread -> {
             long end = timers.deadline(CALLBACKS_TIMEOUT);
-            thread.awaitCallbacks(CALLBACKS_TIMEOUT);
+            environment().awaitTimer(CALLBACKS_TIMEOUT); // an action that has begun fails its stage by itself
+            thread.awaitCallbacks(timers.left(end));
             shards.all().forEach(shard -> shard.callbacks.orElseThrow().awaitCallbacks(timers.left(end)));
             OwnThreads.endIdle();
         });

@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.InternalApi;
 import io.balsa.threads.Backoff;
 import io.balsa.threads.ClientEnvironment;
+import io.balsa.threads.Log;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,8 @@ public final class Timers {
     /** For code that has no connection, such as the command line. They never end. */
     public static final Timers OF_PROCESS = new Timers(ClientEnvironment.REAL);
 
+    private static final Log LOG = new Log(Connection.class);
+
     private final ClientEnvironment environment;
     private final PendingFutures lifetime;
     private final Executor executor;
@@ -46,7 +49,7 @@ public final class Timers {
     Timers(ClientEnvironment environment, PendingFutures lifetime, Executor executor) {
         this.environment = environment;
         this.lifetime = lifetime;
-        this.executor = executor;
+        this.executor = action -> executor.execute(() -> runLogged(action));
     }
 
     public ClientEnvironment environment() {
@@ -182,6 +185,15 @@ public final class Timers {
         if (!future.isDone()) {
             Future<?> timer = environment.after(time, () -> executor.execute(action));
             Future<?> unused = future.whenComplete((value, failure) -> timer.cancel(false));
+        }
+    }
+
+    /** An action that fails at the end must not keep the other ones from running. */
+    private static void runLogged(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException | Error failure) {
+            LOG.error("the action of a timer has failed", failure);
         }
     }
 

@@ -136,7 +136,6 @@ public final class Watch implements AutoCloseable {
         synchronized (lock) {
             closed = true;
             stopped.complete(null);
-
             return call == null || call.isOnThisThread() ? CompletableFuture.completedFuture(null) : call.returned();
         }
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * All that a client takes from its process: the clock, the timer, threads and random numbers. The defaults are those
- * of this JVM. A simulation overrides every method, and so runs the unchanged client in one thread and in virtual time.
+ * of this JVM. A simulation has its own, and so runs the unchanged client in one thread and in virtual time.
  */
 @InternalApi
 public interface ClientEnvironment {
@@ -21,6 +21,11 @@ public interface ClientEnvironment {
     /** Runs a task after a delay, unless the returned future is cancelled first. See {@link TimerThread}. */
     default Future<?> after(Duration delay, Runnable task) {
         return TimerThread.after(delay, task);
+    }
+
+    /** Waits until a task of {@link #after} that another thread has begun has returned. */
+    default void awaitTimer(Duration limit) {
+        TimerThread.awaitAction(limit);
     }
 
     /** Returns the executor for code of the program, which may block. No task waits for another. */

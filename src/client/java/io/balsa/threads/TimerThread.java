@@ -19,6 +19,9 @@ public final class TimerThread {
     private static final Log LOG = new Log(TimerThread.class);
     private static final ScheduledThreadPoolExecutor TIMER = create();
 
+    /** Completes when the action that runs, or has run last, has returned. */
+    private static volatile CompletableFuture<Void> returned = CompletableFuture.completedFuture(null);
+
     private TimerThread() {}
 
     private static ScheduledThreadPoolExecutor create() {
@@ -49,11 +52,19 @@ public final class TimerThread {
         Future<?> unused = future.whenComplete((value, failure) -> timer.cancel(false));
     }
 
+    /** Waits until the action that runs now has returned. */
+    static void awaitAction(Duration limit) {
+        Waits.uninterruptibly(returned, limit);
+    }
+
     private static void runLogged(Runnable action) {
+        returned = new CompletableFuture<>();
         try {
             action.run();
         } catch (RuntimeException | Error failure) {
             LOG.error("the action of a timer has failed", failure);
+        } finally {
+            returned.complete(null);
         }
     }
 }

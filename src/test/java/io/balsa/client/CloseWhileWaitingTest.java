@@ -12,7 +12,7 @@ import io.balsa.model.EntryId;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Begun;
-import io.balsa.threads.TimerThread;
+import io.balsa.threads.ClientEnvironment;
 import io.balsa.typed.EncodedClient;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.Ticket;
@@ -26,8 +26,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A client pauses between its waiting queries. Its stages have still ended when {@code close} returns. */
@@ -40,9 +38,21 @@ final class CloseWhileWaitingTest {
     private final Queue<Consumer<? super Outcome<Applied>>> queries = new ConcurrentLinkedQueue<>();
     private final Connection connection = ConnectionRuntime.owning(
             new Silent(),
-            new RequestQueue(new ClientSettings(LONG, 8, 1 << 20, 1 << 20, 100, false), System::nanoTime));
+            new RequestQueue(new ClientSettings(LONG, 8, 1 << 20, 1 << 20, 100, false), new WithoutTimer()));
     private final EncodedClient client = new EncodedClient(connection);
-    private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
+
+    /** No pause can end by itself during a test, however slow the host is. */
+    private static final class WithoutTimer implements ClientEnvironment {
+        @Override
+        public long nanos() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public Future<?> after(Duration delay, Runnable task) {
+            return new CompletableFuture<Void>();
+        }
+    }
 
     /** Like the real transports, it fails its open queries before the connection counts as closed. */
     private final class Silent extends UnusedTransport {
@@ -72,22 +82,6 @@ final class CloseWhileWaitingTest {
                 queries.remove().accept(new Outcome.Unavailable<>("the client is closed"));
             }
         }
-    }
-
-    /** No pause can end by itself during a test, however slow the host is. */
-    @BeforeEach
-    void holdTheTimer() {
-        CompletableFuture<Void> held = new CompletableFuture<>();
-        Future<?> unused = TimerThread.after(Duration.ZERO, () -> {
-            held.complete(null);
-            Waiting.join(testEnded);
-        });
-        Waiting.join(held);
-    }
-
-    @AfterEach
-    void releaseTheTimer() {
-        testEnded.complete(null);
     }
 
     @Test
