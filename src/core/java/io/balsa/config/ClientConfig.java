@@ -80,15 +80,10 @@ public record ClientConfig(
     }
 
     /**
-     * Reads the configuration from environment variables only.
+     * Reads the configuration from environment variables only, and hands over the warnings.
      *
      * @throws BadConfigException naming every problem at once
      */
-    public static ClientConfig of(Map<String, String> environment) {
-        return of(environment, ConfigWarnings::log);
-    }
-
-    /** Does the same, and hands over the warnings instead of logging them. */
     public static ClientConfig of(Map<String, String> environment, Consumer<Problem> warnings) {
         ConfigReader configReader = ConfigFiles.reader(ConfigFiles.load(environment), "environment");
         UnknownKeys.report(configReader, environment);

@@ -34,15 +34,10 @@ final class ConfigFiles {
     private ConfigFiles() {}
 
     /**
-     * @return all layers, resolved but not validated
-     * @throws BadConfigException when the file or one that it includes is missing or not HOCON, or when it refers to a
-     *     value that is not set
+     * Returns all layers with a file that was {@linkplain #parse parsed}, resolved but not validated.
+     *
+     * @throws BadConfigException when the file refers to a value that is not set
      */
-    static Config load(Path file, Map<String, String> environment) {
-        return load(parse(file), environment);
-    }
-
-    /** Does the same with a file that was {@linkplain #parse parsed}. */
     static Config load(Config file, Map<String, String> environment) {
         return withDefaults(overrides(environment).withFallback(file));
     }

@@ -44,21 +44,6 @@ public record Hello(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Edition> edition)
         implements RaftMessage {
 
-    /** A greeting without an edition. */
-    public Hello(
-            Sender sender,
-            long bootstrap,
-            boolean fresh,
-            String address,
-            int priority,
-            long offer,
-            Optional<Formats> formats,
-            Optional<Replica> replica,
-            Optional<Standing> standing,
-            Optional<Stamp> stamp) {
-        this(sender, bootstrap, fresh, address, priority, offer, formats, replica, standing, stamp, Optional.empty());
-    }
-
     /**
      * The times of a greeting, all in milliseconds. Each side compares moments only with its own clock.
      *

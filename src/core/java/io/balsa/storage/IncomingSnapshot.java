@@ -50,11 +50,6 @@ public final class IncomingSnapshot {
         return files.position() > 0;
     }
 
-    /** Adds the chunk at {@link #length}. */
-    public void add(byte[] chunk) throws StorageFullException {
-        add(length(), chunk);
-    }
-
     /**
      * Adds what is new in a chunk that this snapshot {@link #takes}. It is durable only when the whole snapshot has
      * been accepted.

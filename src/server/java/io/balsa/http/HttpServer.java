@@ -23,7 +23,6 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.role.NodeView;
 import io.balsa.shard.LocalShards;
-import io.balsa.shard.NodeShards;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.CredentialFiles;
 import java.net.InetSocketAddress;
@@ -70,12 +69,7 @@ public final class HttpServer {
      * @param keyValues whether the node's state machine is the built-in one, which alone knows keys and values
      */
     public record Setup(
-            NodeConfig config, NodeView view, EventListener listener, boolean keyValues, LocalShards shards) {
-        /** The setup of a node without shards. */
-        public Setup(NodeConfig config, NodeView view, EventListener listener, boolean keyValues) {
-            this(config, view, listener, keyValues, new LocalShards(config.settings(), NodeShards.NONE));
-        }
-    }
+            NodeConfig config, NodeView view, EventListener listener, boolean keyValues, LocalShards shards) {}
 
     /** Published on the event stream of the actor system when the server listens at its address. */
     public record Started() {}

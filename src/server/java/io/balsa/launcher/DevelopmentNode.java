@@ -1,7 +1,6 @@
 package io.balsa.launcher;
 
 import com.typesafe.config.ConfigFactory;
-import io.balsa.config.ConfigWarnings;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Problem;
@@ -52,14 +51,10 @@ final class DevelopmentNode {
     /**
      * @param port the node's own port; that of HTTP is 1000 above it
      * @param temporary whether the data is deleted when the node stops
+     * @param shards the sets of shards by their names
      * @param environment variables for the settings that are not made here
      * @throws io.balsa.config.BadConfigException when one of them is invalid
      */
-    DevelopmentNode(int port, boolean temporary, Map<String, String> environment) {
-        this(port, temporary, Map.of(), environment, ConfigWarnings::log);
-    }
-
-    /** Does the same with sets of shards by their names, and hands over the warnings instead of logging them. */
     DevelopmentNode(
             int port,
             boolean temporary,

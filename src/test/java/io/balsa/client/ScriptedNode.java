@@ -191,7 +191,7 @@ final class ScriptedNode implements AutoCloseable {
         }
 
         private void sendState() throws IOException {
-            send(new Frame.State(0, new Target(cluster, "main"), ADDRESS, leader));
+            send(new Frame.State(0, new Target(cluster, "main"), ADDRESS, leader, false));
         }
     }
 }

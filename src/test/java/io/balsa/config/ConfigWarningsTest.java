@@ -199,7 +199,8 @@ final class ConfigWarningsTest {
 
     @Test
     void anEmbeddedNodeIsToldThatItServesNoHttp() throws IOException {
-        ConfigReader reader = ConfigFiles.reader(ConfigFiles.load(file("raft.http.port = 9000"), Map.of()), "");
+        ConfigReader reader =
+                ConfigFiles.reader(ConfigFiles.load(ConfigFiles.parse(file("raft.http.port = 9000")), Map.of()), "");
 
         DoubtfulValues.checkEmbedded(reader);
 

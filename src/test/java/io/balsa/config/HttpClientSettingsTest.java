@@ -64,7 +64,7 @@ final class HttpClientSettingsTest {
 
     @Test
     void aVariableHasEndpointsWithCommas() {
-        Config config = ClientConfig.of(Map.of("RAFT_CLIENT_ENDPOINTS", "http://a:1, http://b:2"))
+        Config config = ClientConfig.of(Map.of("RAFT_CLIENT_ENDPOINTS", "http://a:1, http://b:2"), warning -> {})
                 .config();
 
         assertThat(HttpClientSettings.of(config).endpoints()).hasToString("[http://a:1, http://b:2]");

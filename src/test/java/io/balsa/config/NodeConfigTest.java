@@ -248,7 +248,8 @@ final class NodeConfigTest {
                 """.formatted(Path.of("").toAbsolutePath()));
 
         Config config = ConfigFiles.load(
-                file, Map.of("RAFT_NODE_ID", "node-2", "RAFT_ELECTION_TIMEOUT_MAX", "2 s", "RAFT_ENDPOINTS", "x"));
+                ConfigFiles.parse(file),
+                Map.of("RAFT_NODE_ID", "node-2", "RAFT_ELECTION_TIMEOUT_MAX", "2 s", "RAFT_ENDPOINTS", "x"));
 
         Settings settings = NodeConfig.of(config).settings();
         assertThat(settings.nodeId()).isEqualTo(NodeId.of("node-2"));
@@ -257,7 +258,8 @@ final class NodeConfigTest {
 
     @Test
     void aMistakeInTheEnvironmentIsNamedAsSuch() {
-        Config config = ConfigFiles.load(Path.of("conf/node-1.conf"), Map.of("RAFT_STORAGE_SYNC", "maybe"));
+        Config config =
+                ConfigFiles.load(ConfigFiles.parse(Path.of("conf/node-1.conf")), Map.of("RAFT_STORAGE_SYNC", "maybe"));
 
         BadConfigException failure = catchThrowableOfType(BadConfigException.class, () -> NodeConfig.of(config));
 

@@ -16,6 +16,8 @@ import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.role.NodeView;
+import io.balsa.shard.LocalShards;
+import io.balsa.shard.NodeShards;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -63,7 +65,12 @@ final class CrowdedServerTest {
         node = Raft.start(
                 ConfigFactory.parseString("raft.http.enabled = off").withFallback(settings), new KeyValueMachine());
         NodeConfig config = NodeConfig.of(settings);
-        HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
+        HttpServer.Setup setup = new HttpServer.Setup(
+                config,
+                new NodeView(),
+                EventListener.of(config),
+                true,
+                new LocalShards(config.settings(), NodeShards.NONE));
         Gateway gateway = new Gateway(
                 node.connection(), node.connection(), config, kit.system().executionContext());
         assertThat(HttpServer.listen(kit.system(), setup, gateway, table)).succeedsWithin(Duration.ofSeconds(30));

@@ -17,6 +17,8 @@ import io.balsa.http.monitoring.EventListener;
 import io.balsa.http.socket.ConnectionTable;
 import io.balsa.kv.KvCommand;
 import io.balsa.role.NodeView;
+import io.balsa.shard.LocalShards;
+import io.balsa.shard.NodeShards;
 import io.balsa.site.ApiList;
 import io.balsa.tls.CredentialFiles;
 import java.io.IOException;
@@ -172,7 +174,12 @@ final class OpenApiTest {
                 "raft.node-id", "n",
                 "raft.peers.n", "pekko://raft@127.0.0.1:7051/user/raft",
                 "raft.http.courtesy", "on")));
-        HttpServer.Setup setup = new HttpServer.Setup(config, new NodeView(), EventListener.of(config), true);
+        HttpServer.Setup setup = new HttpServer.Setup(
+                config,
+                new NodeView(),
+                EventListener.of(config),
+                true,
+                new LocalShards(config.settings(), NodeShards.NONE));
         Gateway unasked = new Gateway(null, null, config, Runnable::run);
         return new AllRoutes(
                         setup,

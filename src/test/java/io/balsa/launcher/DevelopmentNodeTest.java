@@ -65,10 +65,14 @@ final class DevelopmentNodeTest {
     @Test
     void temporaryDataIsInANewFolderWhateverTheEnvironmentSays() {
         Map<String, String> environment = Map.of("RAFT_DATA_DIR", "/elsewhere");
-        Path one =
-                new DevelopmentNode(7061, true, environment).config().settings().dataDir();
-        Path other =
-                new DevelopmentNode(7061, true, environment).config().settings().dataDir();
+        Path one = new DevelopmentNode(7061, true, Map.of(), environment, warning -> {})
+                .config()
+                .settings()
+                .dataDir();
+        Path other = new DevelopmentNode(7061, true, Map.of(), environment, warning -> {})
+                .config()
+                .settings()
+                .dataDir();
 
         assertThat(one).isNotEqualTo(other).doesNotExist();
         assertThat(one.startsWith(System.getProperty("java.io.tmpdir"))).isTrue();
@@ -111,6 +115,6 @@ final class DevelopmentNodeTest {
     }
 
     private static DevelopmentNode node(int port, Map<String, String> environment) {
-        return new DevelopmentNode(port, false, environment);
+        return new DevelopmentNode(port, false, Map.of(), environment, warning -> {});
     }
 }

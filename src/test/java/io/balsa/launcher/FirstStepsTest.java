@@ -90,7 +90,7 @@ final class FirstStepsTest {
     void nameTheEndpointOnlyIfTheClientDoesNotFindIt() throws IOException {
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = node.getLocalPort();
-            NodeConfig config = new DevelopmentNode(port, false, Map.of()).config();
+            NodeConfig config = new DevelopmentNode(port, false, Map.of(), Map.of(), warning -> {}).config();
             FirstSteps steps = new FirstSteps(config, true, home, Map.of());
             assertThat(steps.text(NodeShards.NONE))
                     .contains("  " + home + "/bin/client.sh --endpoints 127.0.0.1:" + port + " put greeting hello\n")
@@ -108,7 +108,7 @@ final class FirstStepsTest {
 
     @Test
     void canBeTypedWhateverTheFolderIsCalled() {
-        NodeConfig config = new DevelopmentNode(7061, true, Map.of()).config();
+        NodeConfig config = new DevelopmentNode(7061, true, Map.of(), Map.of(), warning -> {}).config();
 
         assertThat(new FirstSteps(config, false, Path.of("/a folder"), Map.of()).text(NodeShards.NONE))
                 .contains("  '/a folder/bin/client.sh' --endpoints")

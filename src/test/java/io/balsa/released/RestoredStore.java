@@ -107,7 +107,7 @@ final class RestoredStore {
     ClientReply.Submitted submit(Payload.Command command) {
         last = new LogEntry(new EntryId(last.index() + 1, last.term()), last.time(), command);
         Client waiting = new Client(client.getRef(), client.getRef());
-        commit(List.of(Entries.of(last)), List.of(new Applier.Waiting(last.id(), last.id(), waiting, 1)));
+        commit(List.of(Entries.of(last)), List.of(new Applier.Waiting(last.id(), last.id(), waiting, 1, 0)));
         return client.expectMessageClass(ClientReply.Submitted.class);
     }
 

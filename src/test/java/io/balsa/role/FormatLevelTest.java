@@ -157,6 +157,7 @@ final class FormatLevelTest {
                 Optional.of(TODAYS),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         follow(2);
 

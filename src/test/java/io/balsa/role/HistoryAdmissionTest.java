@@ -327,7 +327,17 @@ final class HistoryAdmissionTest {
         String address = "pekko://raft@127.0.0.1:7999/user/raft";
         Optional<Hello.Formats> formats = Optional.of(new Hello.Formats(4, 4));
         return new Hello(
-                sender, 0, fresh, address, 1, 0, formats, Optional.of(replica), Optional.empty(), Optional.empty());
+                sender,
+                0,
+                fresh,
+                address,
+                1,
+                0,
+                formats,
+                Optional.of(replica),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private List<String> alarms() {

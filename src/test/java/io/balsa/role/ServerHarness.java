@@ -245,7 +245,8 @@ final class ServerHarness implements AutoCloseable {
                         Optional.ofNullable(replicas.get(peer)),
                         Optional.empty(),
                         Optional.of(new Hello.Stamp(0, 0, HELLO.toMillis(), Hello.Stamp.NO_ECHO, 0, 0))
-                                .filter(stamp -> deaf.contains(peer))));
+                                .filter(stamp -> deaf.contains(peer)),
+                        Optional.empty()));
             }
         }
     }

@@ -218,7 +218,8 @@ final class SlowPeersTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(stamp)));
+                Optional.of(stamp),
+                Optional.empty()));
     }
 
     /** Returns the milliseconds until the server has this role, in steps of 100. */

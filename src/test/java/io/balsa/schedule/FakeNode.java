@@ -18,7 +18,8 @@ import java.util.TreeMap;
 /** The other end of tunnels. It applies each sequence of a session once, and replies with the command. */
 final class FakeNode {
     private static final String KEY = "Sec-WebSocket-Key: ";
-    private static final Frame STATE = new Frame.State(0, new Target("c", "main"), "pekko://raft@n:1/user/raft", true);
+    private static final Frame STATE =
+            new Frame.State(0, new Target("c", "main"), "pekko://raft@n:1/user/raft", true, false);
 
     private final Run run;
     private final List<String> applied = new ArrayList<>();

@@ -83,7 +83,7 @@ public final class SnapshotFolder {
         for (boolean last = false; !last && incoming.length() < until; ) {
             SnapshotStore.Chunk chunk =
                     store.chunk(incoming.last(), incoming.length(), chunkBytes).orElseThrow();
-            incoming.add(chunk.bytes());
+            incoming.add(incoming.length(), chunk.bytes());
             sent += chunk.bytes().length;
             last = chunk.isLast();
             assertThat(sent).isLessThan(10_000);

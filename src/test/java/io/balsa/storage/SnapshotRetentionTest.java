@@ -51,7 +51,7 @@ final class SnapshotRetentionTest {
         try (OpenSnapshot backup = leader.store.openNewest(10).orElseThrow()) {
             leader.publish(20, 3);
             while (backup.hasNext()) {
-                incoming.add(backup.next(64));
+                incoming.add(incoming.length(), backup.next(64));
             }
         }
         follower.store.accept(incoming, 1);

@@ -150,7 +150,7 @@ public final class SnapshotStoreTest {
         while (!done) {
             SnapshotStore.Chunk chunk =
                     store.chunk(incoming.last(), incoming.length(), 1000).orElseThrow();
-            incoming.add(chunk.bytes());
+            incoming.add(incoming.length(), chunk.bytes());
             done = chunk.isLast();
         }
         other.accept(incoming, 2);
@@ -191,14 +191,14 @@ public final class SnapshotStoreTest {
         int before = disk.count(Operation.FORCE);
         IncomingSnapshot incoming = store.receive(new EntryId(11, 2));
         for (int mib = 0; mib < 9; mib++) {
-            incoming.add(new byte[1 << 20]);
+            incoming.add(incoming.length(), new byte[1 << 20]);
         }
         assertThat(disk.count(Operation.FORCE) - before).isEqualTo(4);
     }
 
     private static void refused(SnapshotStore store, byte[] arrived) throws IOException {
         IncomingSnapshot incoming = store.receive(new EntryId(9, 2));
-        incoming.add(arrived);
+        incoming.add(incoming.length(), arrived);
         assertThatThrownBy(() -> store.accept(incoming, 2)).isInstanceOf(CorruptionException.class);
         assertThat(store.ids()).isEmpty();
     }

@@ -69,7 +69,7 @@ final class WindowsNamesTest {
             TestFolder.publish(storage, 130, 1);
             try (OpenSnapshot backup = storage.snapshots().openNewest(130).orElseThrow()) {
                 IncomingSnapshot incoming = storage.snapshots().receive(last);
-                incoming.add(snapshotOfLeader(last));
+                incoming.add(incoming.length(), snapshotOfLeader(last));
                 storage.snapshots().accept(incoming, 1);
                 storage.log().restart(storage.log().epoch() + 1, last);
 

@@ -46,12 +46,7 @@ public sealed interface Frame {
      * @param address the node's own full address
      * @param hasChannels whether the node knows {@link OpenChannel}
      */
-    record State(long id, Target target, String address, boolean hasLeader, boolean hasChannels) implements Frame {
-        /** The state of a node before 1.2.0. */
-        public State(long id, Target target, String address, boolean hasLeader) {
-            this(id, target, address, hasLeader, false);
-        }
-    }
+    record State(long id, Target target, String address, boolean hasLeader, boolean hasChannels) implements Frame {}
 
     /**
      * Opens a channel, which is like another tunnel within this one, and replaces any channel to the same group. The

@@ -92,11 +92,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
      * @param request number of the client's request
      * @param withheldRoom the bytes that a refusal for the quota names as kept for groups that are out of reach
      */
-    public record Waiting(EntryId first, EntryId last, Client client, long request, long withheldRoom) {
-        public Waiting(EntryId first, EntryId last, Client client, long request) {
-            this(first, last, client, request, 0);
-        }
-    }
+    public record Waiting(EntryId first, EntryId last, Client client, long request, long withheldRoom) {}
 
     /** Starts a subscription, or restarts that of the same subscriber at another index. */
     public record Subscribe(ClientRequest.Subscribe request) implements ApplierMessage {}

@@ -61,11 +61,6 @@ public final class DiagnosisCollector {
         static final Reply NONE = new Reply(Optional.empty(), Optional.empty());
     }
 
-    /** Creates a collector for a process in which any thread may block, such as the command line. */
-    public DiagnosisCollector(Questions questions, Duration timeout, LongSupplier clock) {
-        this(questions, timeout, clock, Runnable::run);
-    }
-
     /**
      * @param timeout how long a server may take to answer after another one has answered
      * @param clock the wall clock of this machine, ms

@@ -19,8 +19,9 @@ final class RemoteClusterTest {
     void anInterruptKeepsTheConnectionForTheNextRequest() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String endpoint = "127.0.0.1:" + silent.getLocalPort();
-            ClusterAddresses clusterAddresses =
-                    ClusterAddresses.parse(endpoint, ClientConfig.of(Map.of())).withTimeout(Duration.ofMillis(300));
+            ClusterAddresses clusterAddresses = ClusterAddresses.parse(
+                            endpoint, ClientConfig.of(Map.of(), warning -> {}))
+                    .withTimeout(Duration.ofMillis(300));
             String address = clusterAddresses.addresses().firstKey();
             try (RemoteCluster cluster = new RemoteCluster(clusterAddresses)) {
                 Thread.currentThread().interrupt();

@@ -88,7 +88,7 @@ final class ModelNode {
     }
 
     private void tellState(Client client) {
-        client.tell(new Frame.State(0, ModelCluster.TARGET, name, state != State.LEADERLESS));
+        client.tell(new Frame.State(0, ModelCluster.TARGET, name, state != State.LEADERLESS, false));
         if (state == State.LEADERLESS) {
             awaitingLeader.add(client);
         }

@@ -62,7 +62,7 @@ public final class SampleFrames implements TunnelReader.Receiver {
         Status[] statuses = Status.values();
         return List.of(
                 new Frame.AtWork(7),
-                new Frame.State(0, new Target("c", "g"), "a", true),
+                new Frame.State(0, new Target("c", "g"), "a", true, false),
                 new Frame.Replied(
                         1, true, new ClientReply.Submitted(1, statuses, new long[] {1, 2, 3, 4}, new byte[4][1])),
                 new Frame.Replied(2, false, new ClientReply.Queried(2, Consistency.LEASE, 3, TWO)),

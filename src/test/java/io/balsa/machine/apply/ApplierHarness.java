@@ -210,7 +210,7 @@ public final class ApplierHarness {
     }
 
     public Applier.Waiting waiting(EntryId first, EntryId last, long request) {
-        return new Applier.Waiting(first, last, client(), request);
+        return new Applier.Waiting(first, last, client(), request, 0);
     }
 
     public Client client() {

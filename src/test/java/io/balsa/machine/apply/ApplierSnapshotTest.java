@@ -145,7 +145,7 @@ final class ApplierSnapshotTest {
     void anInstallationOvertakesWhatWaits() {
         Snapshot snapshot = commitUntilTaken();
         ApplierHarness other = ApplierHarness.on(KIT, applierHarness.store);
-        Applier.Waiting waiting = new Applier.Waiting(new EntryId(5, 1), new EntryId(5, 1), other.client(), 77);
+        Applier.Waiting waiting = new Applier.Waiting(new EntryId(5, 1), new EntryId(5, 1), other.client(), 77, 0);
         other.applier.tell(new Applier.Committed(9, List.of(), List.of(waiting)));
 
         other.applier.tell(new Applier.Install(snapshot));

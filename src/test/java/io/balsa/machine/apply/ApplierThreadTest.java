@@ -92,6 +92,6 @@ final class ApplierThreadTest {
     }
 
     private Applier.Waiting waiting(long index) {
-        return new Applier.Waiting(new EntryId(index, 1), new EntryId(index, 1), new Client(client, client), index);
+        return new Applier.Waiting(new EntryId(index, 1), new EntryId(index, 1), new Client(client, client), index, 0);
     }
 }

@@ -165,7 +165,8 @@ public final class DiskApplier implements AutoCloseable {
     public void send(List<Payload> commands) {
         Entries entries = next(commands);
         last = entries.last();
-        Applier.Waiting waiting = new Applier.Waiting(entries.first(), last, new Client(client.ref(), client.ref()), 1);
+        Applier.Waiting waiting =
+                new Applier.Waiting(entries.first(), last, new Client(client.ref(), client.ref()), 1, 0);
         applier.tell(new Applier.Committed(last.index(), List.of(entries), List.of(waiting)));
     }
 

@@ -161,7 +161,7 @@ final class LargeRepliesTest {
 
     private void apply(Client sender, int count, byte[] reply, boolean kept, boolean repeated) {
         EntryId last = new EntryId(index + count, 1);
-        replies.expect(new Applier.Waiting(new EntryId(index + 1, 1), last, sender, 1), last.index());
+        replies.expect(new Applier.Waiting(new EntryId(index + 1, 1), last, sender, 1, 0), last.index());
         while (index < last.index()) {
             index++;
             replies.command(new EntryId(index, 1), CommandResult.done(repeated ? 1 : index, reply), kept);
@@ -171,7 +171,7 @@ final class LargeRepliesTest {
     /** Applies commands of session 1, each with a large reply, and answers them. */
     private void submit(Sessions sessions, long firstSequence, int count) {
         EntryId last = new EntryId(index + count, 1);
-        replies.expect(new Applier.Waiting(new EntryId(index + 1, 1), last, client, 1), last.index());
+        replies.expect(new Applier.Waiting(new EntryId(index + 1, 1), last, client, 1, 0), last.index());
         for (int i = 0; i < count; i++) {
             Payload.Command command = new Payload.Command(1, firstSequence + i, 1, LARGE);
             sessions.begin(++index, 0);

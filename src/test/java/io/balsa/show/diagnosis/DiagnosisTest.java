@@ -262,7 +262,7 @@ final class DiagnosisTest {
                 address -> answer(address, conditions),
                 listening::contains);
 
-        Diagnosis diagnosis = new DiagnosisCollector(questions, Duration.ofMillis(500), () -> NOW)
+        Diagnosis diagnosis = new DiagnosisCollector(questions, Duration.ofMillis(500), () -> NOW, Runnable::run)
                 .examine(asked, LIMITS)
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.MINUTES)
@@ -283,7 +283,8 @@ final class DiagnosisTest {
                 address -> answer(address, conditions),
                 listening::contains);
 
-        assertThat(new DiagnosisCollector(questions, Duration.ofMillis(100), () -> NOW).examine(asked, LIMITS))
+        assertThat(new DiagnosisCollector(questions, Duration.ofMillis(100), () -> NOW, Runnable::run)
+                        .examine(asked, LIMITS))
                 .succeedsWithin(Duration.ofMinutes(1))
                 .satisfies(diagnosis -> assertThat(diagnosis.findings()).isEmpty());
     }
@@ -303,7 +304,7 @@ final class DiagnosisTest {
     private Diagnosis diagnose() {
         DiagnosisCollector.Questions questions = new DiagnosisCollector.Questions(
                 address -> answer(address, statuses), address -> answer(address, conditions), listening::contains);
-        return new DiagnosisCollector(questions, Duration.ofSeconds(30), () -> clock.getAndAdd(step))
+        return new DiagnosisCollector(questions, Duration.ofSeconds(30), () -> clock.getAndAdd(step), Runnable::run)
                 .examine(asked, LIMITS)
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.MINUTES)
