@@ -2,45 +2,41 @@ package io.balsa.sim.deadlines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.Applied;
-import io.balsa.client.delivery.Outcome;
-import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
-import io.balsa.lock.LockProtocol;
-import io.balsa.lock.LockReply;
-import io.balsa.model.MachineAddress;
-import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import io.balsa.client.RefusedException;
+import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.coordination.ReaderInstance;
 import io.balsa.sim.deadlines.Planner.Line;
 import io.balsa.sim.runtime.EventCounts;
-import io.balsa.typed.TypedInspection;
+import io.balsa.sim.runtime.Violation;
+import io.balsa.sim.server.SimConnection;
+import io.balsa.threads.Log;
+import io.balsa.threads.Waits;
+import io.balsa.typed.Event;
+import io.balsa.typed.TypedClient;
 import io.balsa.typed.protocol.Bookmark;
-import io.balsa.typed.protocol.EffectRequest;
-import io.balsa.typed.protocol.ReaderReply;
-import io.balsa.typed.protocol.ReaderReply.Status;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
- * One of the instances of a reader that copy the lines to one database, a request at each step. It acts as a paused
- * process does: once elected, it goes on until the database or the cluster refuses it, whatever has become of its
- * session.
+ * One of the programs that copy the lines to one database, with the production {@link ReaderInstance}. The database
+ * refuses a row of a program whose bookmark is out of date, which only a pause may cause.
  */
 final class DatabaseReader {
-    private static final String NAME = "database";
-    private static final byte[] ACQUIRE = MachineAddress.put(
-            LockProtocol.MACHINE,
-            new LockCommand.Acquire(LockProtocol.OF_READERS + NAME, 1, 1, 1, false, new byte[0]).encode());
+    /** Longer than the session of an instance lives. */
+    private static final Duration PAUSE = Duration.ofSeconds(13);
 
     private final PlannerCluster cluster;
     private final List<Row> database;
     private final EventCounts counts;
-    private final TypedInspection records;
-    private boolean isElected;
+    private SimConnection process;
+    private ReaderInstance<Line> instance;
+    private boolean pausesNext;
+    private boolean mayLoseRows;
 
-    /** The position that it believes the database to have. */
-    private long stored;
+    /** The bookmark that it believes the database to have. */
+    private String stored = "";
 
     /** @param readAt the true date at which a reader got the line */
     record Row(Bookmark bookmark, Line line, long readAt) {}
@@ -49,76 +45,123 @@ final class DatabaseReader {
         this.cluster = cluster;
         this.database = database;
         this.counts = counts;
-        this.records = cluster.machines.get().inspectForTestKit();
+    }
+
+    void start() {
+        process = cluster.startProgram("reader");
+        begin();
     }
 
     void kill() {
-        isElected = false;
+        process.kill();
     }
 
-    void step() throws IOException, LockFormatException {
-        if (isElected) {
-            read();
-        } else if (winsElection()) {
-            counts.add("terms", 1);
-            stored = position();
-            Optional<ReaderReply> reply = register();
-            reply.ifPresent(known -> assertThat(known.status()).isEqualTo(Status.DONE));
-            isElected = reply.isPresent();
+    /** Lets the other instance take over at once, and ends the process. */
+    void stop() {
+        CompletableFuture<?> left = instance.close().toCompletableFuture();
+        cluster.until(left::isDone, "a reader is closed");
+        kill();
+    }
+
+    /** Sets whether its process is paused between getting the next event and writing it. */
+    void pauseAtNextEvent(boolean pauses) {
+        pausesNext = pauses;
+    }
+
+    /** Sets whether an operator takes a row from the database whenever the cluster does not know its bookmark. */
+    void expectLostRows(boolean expected) {
+        mayLoseRows = expected;
+    }
+
+    private void begin() {
+        instance = new ReaderInstance<>(
+                TypedClient.of(process.connection()),
+                "database",
+                Line.class,
+                new ReaderInstance.Start.Stored(this::fetchBookmark),
+                new Log(DatabaseReader.class));
+        read();
+    }
+
+    private void beginAgain() {
+        instance.close().thenRun(() -> checked(this::begin));
+    }
+
+    private CompletionStage<String> fetchBookmark() {
+        counts.add("terms", 1);
+        stored = bookmark();
+        return CompletableFuture.completedFuture(stored);
+    }
+
+    private void read() {
+        instance.next()
+                .whenComplete((event, failure) -> checked(() -> {
+                    if (failure == null) {
+                        event.ifPresent(this::onEvent);
+                    } else {
+                        onFailure(Waits.causeOf(failure));
+                    }
+                }));
+    }
+
+    /** A stage swallows what its callbacks throw, and a timer of the run does not. */
+    private void checked(Runnable action) {
+        SimConnection own = process;
+        cluster.environment.runtime().after(0, () -> {
+            if (own.process().isUp()) {
+                action.run();
+            }
+        });
+    }
+
+    private void onEvent(Event<Line> event) {
+        assertThat(event.dateMillis())
+                .as("an event has the date of its handler")
+                .isEqualTo(event.value().date());
+        if (pausesNext) {
+            pausesNext = false;
+            counts.add("paused", 1);
+            process.pauseFor(PAUSE);
+            process.callbacks().execute(() -> checked(() -> writeLate(event)));
+        } else {
+            assertThat(stored).as("only the elected instance gets events").isEqualTo(bookmark());
+            write(event);
         }
     }
 
-    private boolean winsElection() throws LockFormatException {
-        Outcome<SessionOpened> session =
-                cluster.call((transport, answer) -> transport.openKept(Duration.ofSeconds(1), answer));
-        if (!(session instanceof Outcome.Done<SessionOpened> opened)) {
-            return false;
-        }
-        Outcome<Applied> outcome = cluster.call(
-                (transport, answer) -> transport.submitKept(opened.value().session(), 1, 1, ACQUIRE, answer));
-        assertThat(PlannerCluster.isOverQuota(outcome))
-                .as("the quota keeps the reader from freeing it")
-                .isFalse();
-        return outcome instanceof Outcome.Done<Applied> done
-                && LockReply.decode(done.value().reply()).status() == LockReply.Status.GRANTED;
-    }
-
-    Optional<ReaderReply> register() throws IOException {
-        return decode(PlannerCluster.reply(cluster.submit(new EffectRequest.Register(NAME, position()).encode())));
-    }
-
-    private void read() throws IOException {
-        Optional<ReaderReply> page = decode(
-                cluster.await(new EffectRequest.ReadEvents(NAME, stored, 0, true).encode(), Duration.ofMillis(50)));
-        if (stored != position()) {
+    private void writeLate(Event<Line> event) {
+        if (stored.equals(bookmark())) {
+            write(event);
+        } else {
             counts.add("overtaken", 1);
-            isElected = false;
-        } else if (page.isPresent()) {
-            write(page.get());
-        }
-        if (cluster.environment.random().nextBoolean()) {
-            cluster.submit(new EffectRequest.Confirm(NAME, stored).encode());
+            beginAgain();
         }
     }
 
-    private void write(ReaderReply page) throws IOException {
-        assertThat(page.status()).isEqualTo(Status.DONE);
-        for (ReaderReply.Part event : page.events()) {
-            Line line = (Line) records.decodeEvent(event.version(), event.bytes());
-            assertThat(event.date()).as("an event has the date of its handler").isEqualTo(line.date());
-            database.add(
-                    new Row(new Bookmark(event.position(), page.source()), line, cluster.environment.wallMillis()));
-            stored = event.position();
-        }
+    private void write(Event<Line> event) {
+        stored = event.bookmark();
+        database.add(new Row(Bookmark.parse(stored), event.value(), cluster.environment.wallMillis()));
+        instance.confirm(event);
+        read();
     }
 
-    private long position() {
+    private void onFailure(Throwable failure) {
+        boolean isUnknown = failure instanceof RefusedException refused
+                && refused.refusal() == Refusal.OUT_OF_RANGE
+                && refused.getMessage().startsWith("no event has the position");
+        if (!isUnknown || !mayLoseRows) {
+            throw new Violation("A reader goes on after its bookmark", failure);
+        }
+        if (stored.equals(bookmark())) {
+            database.remove(database.size() - 1);
+            counts.add("lost", 1);
+        }
+        beginAgain();
+    }
+
+    private String bookmark() {
         return database.isEmpty()
-                ? 0
-                : database.get(database.size() - 1).bookmark().position();
-    }
-
-    private static Optional<ReaderReply> decode(Optional<byte[]> reply) throws IOException {
-        return reply.isPresent() ? Optional.of(ReaderReply.decode(reply.get())) : Optional.empty();
+                ? "0"
+                : database.get(database.size() - 1).bookmark().toString();
     }
 }

@@ -20,6 +20,7 @@ import io.balsa.protocol.reply.Alarm;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.server.BasicChecks;
+import io.balsa.sim.server.SimConnection;
 import io.balsa.sim.server.SimDialer;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.SimServer;
@@ -62,6 +63,7 @@ final class PlannerCluster {
     private SimProcess process = SimProcess.NONE;
     private Optional<ActorRef<RaftClient.Command>> client = Optional.empty();
     private int restores;
+    private int programs;
     private boolean isOutage;
 
     final class Server extends SimServer {
@@ -176,6 +178,16 @@ final class PlannerCluster {
                 0);
         process = environment.system().boot(name, itself -> RaftClient.create(setup), ref -> client = Optional.of(ref));
         until(() -> client.isPresent(), "a client");
+    }
+
+    /** Starts a process with the production connection. */
+    SimConnection startProgram(String kind) {
+        String name = kind + ++programs;
+        SimDialer dialer = new SimDialer(NodeId.of(name), environment, servers);
+        List<String> addresses = IDS.stream().map(SimEnvironment::address).toList();
+        SimConnection program = new SimConnection(name, environment, dialer, addresses, CLIENT, any -> {});
+        until(() -> program.connection() != null, "a program");
+        return program;
     }
 
     void until(BooleanSupplier condition, String what) {

@@ -10,14 +10,14 @@ import io.balsa.sim.deadlines.Planner.Line;
 import io.balsa.sim.deadlines.Planner.Plan;
 import io.balsa.sim.network.NetworkConditions;
 import io.balsa.sim.runtime.EventCounts;
+import io.balsa.sim.server.SimConnection;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.SimServer;
 import io.balsa.storage.offline.StoredBackup;
 import io.balsa.typed.Typed;
+import io.balsa.typed.TypedClient;
 import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
-import io.balsa.typed.protocol.ReaderReply;
-import io.balsa.typed.protocol.ReaderReply.Status;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.Ticket;
 import java.time.Duration;
@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** One seed: each incident happens once, in any order, between commands, readers, crashes and partitions. */
@@ -70,12 +71,13 @@ final class PlannerRun {
 
     void play() throws Exception {
         List<Incident> incidents =
-                new ArrayList<>(List.of(this::outage, this::fillQuota, this::failingTimer, this::restore));
+                new ArrayList<>(List.of(this::outage, this::fillQuota, this::failingTimer, this::restore, this::pause));
         environment
                 .network()
                 .use(new NetworkConditions(
                         0.01, 0.1, Duration.ofMillis(1), Duration.ofMillis(5), 0.005, Duration.ofMillis(400)));
         plan(YEAR, false, 0);
+        readers.forEach(DatabaseReader::start);
         while (!incidents.isEmpty()) {
             work();
             incidents.remove(random.nextInt(incidents.size())).happen();
@@ -91,18 +93,19 @@ final class PlannerRun {
         environment.runtime().runFor(Duration.ofMillis(millis));
     }
 
-    private void work() throws Exception {
+    private void work() {
         environment.runtime().after(Duration.ofMillis(random.nextInt(800)).toNanos(), this::fault);
         for (int step = 0; step < 12; step++) {
             plan(random.nextInt(-100, 1500), false, 0);
-            anyReader().step();
             runFor(random.nextInt(100));
         }
-        anyReader().kill();
-    }
-
-    private DatabaseReader anyReader() {
-        return readers.get(random.nextInt(readers.size()));
+        DatabaseReader reader = readers.get(random.nextInt(readers.size()));
+        if (random.nextInt(4) == 0) {
+            reader.kill();
+        } else {
+            reader.stop();
+        }
+        reader.start();
     }
 
     private void fault() {
@@ -141,22 +144,28 @@ final class PlannerRun {
         plan(0, false, 0);
     }
 
+    /** The elected reader is paused with an event in its hands, until the other one has taken over. */
+    private void pause() {
+        long before = counts.get("overtaken");
+        long paused = counts.get("paused");
+        readers.forEach(reader -> reader.pauseAtNextEvent(true));
+        plan(0, false, 0);
+        cluster.until(() -> counts.get("paused") > paused, "a paused reader");
+        readers.forEach(reader -> reader.pauseAtNextEvent(false));
+        cluster.until(() -> counts.get("overtaken") > before, "an overtaken reader");
+    }
+
     private void fillQuota() throws Exception {
-        readers.forEach(DatabaseReader::kill);
+        readers.forEach(DatabaseReader::stop);
         repeat("the quota is full", () -> PlannerCluster.isOverQuota(plan(random.nextInt(500), false, 90_000)));
-        repeat("the readers have freed it", () -> {
-            anyReader().step();
-            return plan(0, false, 0) instanceof Outcome.Done;
-        });
+        readers.forEach(DatabaseReader::start);
+        repeat("the readers have freed it", () -> plan(0, false, 0) instanceof Outcome.Done);
     }
 
     private void failingTimer() throws Exception {
         long due = environment.wallMillis() + 500;
         for (boolean fails : List.of(false, true, false)) {
-            repeat("a timer", () -> {
-                anyReader().step();
-                return plan(due - environment.wallMillis(), fails, 0) instanceof Outcome.Done;
-            });
+            repeat("a timer", () -> plan(due - environment.wallMillis(), fails, 0) instanceof Outcome.Done);
         }
     }
 
@@ -165,48 +174,40 @@ final class PlannerRun {
         StoredBackup backup = cluster.backup();
         Set<Long> kept = Set.copyOf(acknowledged);
         work();
+        readers.forEach(DatabaseReader::kill);
         cluster.restore(backup);
         acknowledged.retainAll(kept);
-        readers.forEach(DatabaseReader::kill);
-        plan(0, false, 0);
-        repeat("a bookmark of this history", () -> {
-            Optional<Status> status = anyReader().register().map(ReaderReply::status);
-            if (status.equals(Optional.of(Status.UNKNOWN_POSITION))) {
-                database.remove(database.size() - 1);
-                counts.add("lost", 1);
-            }
-            return status.equals(Optional.of(Status.DONE));
-        });
+        repeat("an event of this history", () -> plan(0, false, 0) instanceof Outcome.Done);
+        readers.forEach(reader -> reader.expectLostRows(true));
+        readers.forEach(DatabaseReader::start);
+        repeat("the readers have all", this::hasReadLast);
+        readers.forEach(reader -> reader.expectLostRows(false));
     }
 
-    /** The client of one waiter dies at once, and that of the other keeps asking, while the readers finish. */
+    /**
+     * One waiter has the production client, whose close ends the wait. The other misbehaves on purpose: it keeps its
+     * session, and never asks for its answer.
+     */
     private void waiters() throws Exception {
-        repeat("the readers have all", this::readsLast);
-        Ticket dead = stash();
-        Ticket alive = stash();
-        for (int query = 0; query < 5; query++) {
-            assertThat(StashReply.in(answer(alive, 3)))
-                    .as("a waiter with a client")
-                    .isPresent();
-        }
-        assertThat(CutShort.in(answer(dead, 0))).as("a waiter without one").contains(CutShort.DISCONNECTED);
-        repeat("the readers have all", this::readsLast);
-    }
-
-    private Ticket stash() {
-        return PlannerCluster.reply(cluster.submit(records.encode(new Planner.Wait())))
+        Ticket silent = PlannerCluster.reply(cluster.submit(records.encode(new Planner.Wait())))
                 .flatMap(StashReply::in)
                 .orElseThrow()
                 .ticket();
+        SimConnection program = cluster.startProgram("waiter");
+        CompletionStage<Boolean> alive = TypedClient.of(program.connection()).submit(new Planner.Wait());
+        runFor(15_000);
+        assertThat(alive).as("a waiter with a client").isNotDone();
+        assertThat(cluster.await(new EffectRequest.ReadAnswer(silent, true).encode(), Duration.ZERO)
+                        .flatMap(CutShort::in))
+                .as("a waiter without one")
+                .contains(CutShort.DISCONNECTED);
+        program.close();
+        environment.runtime().drain();
+        assertThat(alive).as("a waiter whose client is closed").isCompletedExceptionally();
+        repeat("the readers have all", this::hasReadLast);
     }
 
-    private byte[] answer(Ticket ticket, int seconds) {
-        return cluster.await(new EffectRequest.ReadAnswer(ticket, true).encode(), Duration.ofSeconds(seconds))
-                .orElseThrow();
-    }
-
-    private boolean readsLast() throws Exception {
-        anyReader().step();
+    private boolean hasReadLast() {
         return cluster.await(records.encode(new Planner.Last()), Duration.ZERO)
                 .map(answer -> records.inspectForTestKit().decodeAnswer(new Planner.Last(), answer))
                 .equals(Optional.of(
@@ -218,7 +219,7 @@ final class PlannerRun {
     private void repeat(String what, Callable<Boolean> step) throws Exception {
         for (int attempt = 0; !step.call(); attempt++) {
             assertThat(attempt).as(what).isLessThan(300);
-            runFor(10);
+            runFor(100);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.sim.shards;
 
 import io.balsa.config.Settings;
+import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.Configuration;
@@ -64,6 +65,7 @@ public final class ShardedNode {
     private List<ShardSet> sets = List.of();
     private String zone = "";
     private ShardCode code = ShardCode.USUAL;
+    private Optional<Function<ShardSet, ShardMachine>> ofPrograms = Optional.empty();
     private Optional<SimProcess> process = Optional.empty();
     private Optional<ActorRef<RaftMessage>> host = Optional.empty();
 
@@ -110,6 +112,12 @@ public final class ShardedNode {
                             checks.apply(group).safety().replicaChecks().expectDifferences());
         }
         boot();
+    }
+
+    /** Gives the shards of its later processes these state machines, and its main group the locks. */
+    public ShardedNode run(Function<ShardSet, ShardMachine> machines) {
+        ofPrograms = Optional.of(machines);
+        return this;
     }
 
     public String zone() {
@@ -328,7 +336,8 @@ public final class ShardedNode {
         ShardDisks disks = new Disks(own);
         Map<ShardSet, ShardMachine> machines = new HashMap<>();
         Runnable delay = () -> environment.runtime().stall(applyTime.toNanos());
-        sets.forEach(set -> machines.put(set, code.of(set, histories, delay)));
+        sets.forEach(set -> machines.put(
+                set, ofPrograms.map(given -> given.apply(set)).orElseGet(() -> code.of(set, histories, delay))));
         shards = new LocalShards(settings, new NodeShards(machines, zone, false));
         Environment node = new Environment(
                 settings,
@@ -336,7 +345,9 @@ public final class ShardedNode {
                 (peer, address, context) -> message -> send(own, peer, message),
                 environment.runtime()::nanos,
                 environment.random().split(),
-                NamedMachines.of(new KeyValueMachine()),
+                ofPrograms.isPresent()
+                        ? CoordinationMachines.beside(new KeyValueMachine())
+                        : NamedMachines.of(new KeyValueMachine()),
                 new NodeView(),
                 server(settings.group()),
                 Trace.NONE,

@@ -4,6 +4,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.sim.replay.Step;
 import io.balsa.sim.runtime.EventCounts;
 import io.balsa.sim.runtime.Violation;
+import io.balsa.typed.protocol.CutShort;
 import io.balsa.typed.protocol.EffectRequest;
 import java.util.HashSet;
 import java.util.List;
@@ -81,7 +82,7 @@ final class EffectModel {
 
     private void onQuery(Origin entry, EffectRequest query, byte[] reply) {
         if (query instanceof EffectRequest.ReadAnswer read) {
-            stash.checkAnswer(read.ticket(), entry, reply);
+            stash.checkAnswer(read.ticket(), entry, read.marked() ? CutShort.unmarked(reply) : reply);
         } else if (query instanceof EffectRequest.ReadEvents read) {
             events.checkPage(entry.index(), read, reply);
         }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * A program that sends what the user's generators return through the production client. Now and then it closes its
@@ -77,19 +78,22 @@ final class GeneratedLoad {
             }
             byte[] query = requests.encode(Step.Kind.QUERY, requests.sectionOf(generator.machine()), request);
             open++;
-            process.read(
-                    generator.machine(), query, LINEARIZABLE.get(random.nextInt(LINEARIZABLE.size())), any -> open--);
+            Freshness freshness = LINEARIZABLE.get(random.nextInt(LINEARIZABLE.size()));
+            process.when(process.read(generator.machine(), query, freshness), (answer, failure) -> open--);
         }
 
         private void submit(String machine, Object command) {
             byte[] bytes = requests.encode(Step.Kind.COMMAND, requests.sectionOf(machine), command);
             open++;
-            process.submit(machine, bytes, outcome -> {
+            Consumer<byte[]> onLast = reply -> onReply(machine, command, reply);
+            process.when(process.submit(machine, bytes), (first, failure) -> {
                 open--;
-                outcome.ifPresent(reply -> requests.ticketIn(requests.sectionOf(machine), reply)
-                        .ifPresentOrElse(
-                                ticket -> waiters.follow(machine, ticket, last -> onReply(machine, command, last)),
-                                () -> onReply(machine, command, reply)));
+                if (failure == null) {
+                    requests.ticketIn(requests.sectionOf(machine), first.reply())
+                            .ifPresentOrElse(
+                                    ticket -> waiters.follow(machine, ticket, first, onLast),
+                                    () -> onLast.accept(first.reply()));
+                }
             });
         }
 

@@ -1,28 +1,44 @@
 package io.balsa.sim.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.Applied;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.sim.runtime.Violation;
+import io.balsa.typed.Event;
+import io.balsa.typed.EventSubscription;
+import io.balsa.typed.TypedClient;
+import io.balsa.typed.protocol.Bookmarks;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.ReaderReply;
+import io.balsa.typed.protocol.ReaderReply.Part;
 import io.balsa.typed.protocol.ReaderReply.Status;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 
 /**
- * A program that reads the events of a typed machine, and confirms some. It crashes and goes on. Now and then it is
- * removed, and begins again under another name. It checks that it misses no position; {@code sim.effects} checks what
- * each position holds.
+ * A program that reads the events of a typed machine with the production {@link EventSubscription}, and confirms some.
+ * It crashes and goes on. Now and then it is removed, and begins again under another name. It checks that it gets each
+ * position that it wants; {@code sim.effects} checks what each position holds.
+ *
+ * <p>It does not know the user's records. So once a page is in the history, its events become one of two kinds.
  */
 final class SimulatedReader {
     private static final String RULE = "A reader gets each event, in order and with no gap";
     private static final int LONGEST_PAUSE_MILLIS = 200;
     private static final int LONGEST_LIFE_MILLIS = 2000;
+    private static final Duration WAIT = Duration.ofHours(1);
+    private static final String NO_BOOKMARK = "0";
 
     private final String program;
     private final String machine;
-    private final boolean storesPosition;
+    private final boolean storesBookmark;
     private final RecordedClient.Context context;
     private final SplittableRandom random;
     private Optional<RecordedClient> process = Optional.empty();
@@ -31,17 +47,26 @@ final class SimulatedReader {
     private boolean mayBeRemoved;
     private boolean isClosing;
 
-    /** The position of the last event that it has handled under its present name. It outlives a crash. */
+    /** The newest position that it has handled or begun at under its present name. It outlives a crash. */
     private long handled = EffectRequest.CONFIRMED;
 
-    /** The position of the last of those events that it wants, or at which it has begun. It outlives a crash too. */
-    private long stored = EffectRequest.CONFIRMED;
+    /** The bookmark of the last event that it has got. It outlives a crash too. */
+    private String bookmark = NO_BOOKMARK;
 
-    /** @param storesPosition whether it goes on after the last event that it wants, or after what it has confirmed */
-    SimulatedReader(String program, String machine, boolean storesPosition, RecordedClient.Context context) {
+    /** The position after which the present subscription goes on. */
+    private long cursor;
+
+    sealed interface Kind {}
+
+    record Wanted() implements Kind {}
+
+    record Other() implements Kind {}
+
+    /** @param storesBookmark whether it wants one kind and goes on after its bookmark, or after its confirmations */
+    SimulatedReader(String program, String machine, boolean storesBookmark, RecordedClient.Context context) {
         this.program = program;
         this.machine = machine;
-        this.storesPosition = storesPosition;
+        this.storesBookmark = storesBookmark;
         this.context = context;
         this.random = context.environment().random().split();
         Duration delay = Duration.ofMillis(random.nextInt(LONGEST_LIFE_MILLIS / 4));
@@ -58,7 +83,7 @@ final class SimulatedReader {
     }
 
     boolean hasHandled(long position) {
-        return handled >= position;
+        return handled >= 0 && nextWanted(handled) > position;
     }
 
     void kill() {
@@ -69,10 +94,18 @@ final class SimulatedReader {
         return program + "-" + names;
     }
 
+    private RecordedClient running() {
+        return process.orElseThrow();
+    }
+
+    private TypedClient client() {
+        return TypedClient.of(running().clientOf(machine, this::withKinds));
+    }
+
     private void start() {
         kill();
         process = Optional.of(new RecordedClient(program + "-" + ++starts, context, started -> {
-            started.later(0, this::register);
+            started.later(0, this::subscribe);
             started.later(random.nextInt(LONGEST_LIFE_MILLIS), this::crash);
             started.later(random.nextInt(4 * LONGEST_LIFE_MILLIS), this::remove);
         }));
@@ -87,100 +120,118 @@ final class SimulatedReader {
     private void remove() {
         if (!isClosing) {
             mayBeRemoved = true;
-            submit(new EffectRequest.RemoveReader(name()), reply -> {});
+            client().removeReader(name());
         }
     }
 
-    private void register() {
-        long after = storesPosition ? stored : EffectRequest.CONFIRMED;
-        submit(new EffectRequest.Register(name(), after), then(this::onRegistered, storesPosition, this::register));
-    }
-
-    private void onRegistered(ReaderReply reply) {
-        if (handled == EffectRequest.CONFIRMED || (mayBeRemoved && !storesPosition) || mayBeNewAgain(stored)) {
-            handled = Math.max(handled, reply.position());
-            stored = Math.max(stored, reply.position());
-        }
-        if (reply.position() > handled || (storesPosition && reply.position() < stored)) {
-            throw new Violation(RULE, name() + " has handled " + handled + ", and goes on after " + reply.position());
-        }
-        read(reply.position());
-    }
-
-    /** A reader that is removed before its first event cannot be told from a new one, which may begin at any time. */
-    private boolean mayBeNewAgain(long after) {
-        return mayBeRemoved && after == 0;
-    }
-
-    private void read(long after) {
-        byte[] query = new EffectRequest.ReadEvents(name(), after, 0).encode();
-        process.orElseThrow()
-                .await(machine, query, random, then(page -> onPage(after, page), false, () -> read(after)));
-    }
-
-    private void onPage(long after, ReaderReply page) {
-        long position = mayBeNewAgain(after) ? page.position() : after;
-        stored = position > after ? Math.max(stored, position) : stored;
-        for (ReaderReply.Part event : page.events()) {
-            if (event.position() != ++position) {
-                throw new Violation(RULE, name() + " has got position " + event.position() + " for " + position);
+    private void subscribe() {
+        EventSubscription<? extends Kind> events =
+                storesBookmark ? client().events(name(), Wanted.class, bookmark) : client().events(name(), Kind.class);
+        running().when(events.registration(), (position, failure) -> {
+            if (failure == null) {
+                onRegistered((Long) position);
+                read(events);
+            } else {
+                onFailure(events, failure, true);
             }
-            stored = wants(position) ? Math.max(stored, position) : stored;
-        }
-        handled = Math.max(handled, position);
-        if (position > after && random.nextBoolean()) {
-            submit(
-                    position > stored
-                            ? new EffectRequest.Pass(name(), position, stored)
-                            : new EffectRequest.Confirm(name(), position),
-                    reply -> {});
-        }
-        read(position);
+        });
     }
 
-    private boolean wants(long position) {
-        return !storesPosition || position % 4 < 2;
+    private void onRegistered(long position) {
+        if (handled == EffectRequest.CONFIRMED || (mayBeRemoved && (!storesBookmark || handled == 0))) {
+            handled = Math.max(handled, position);
+        }
+        if (position >= nextWanted(handled) || position < Bookmarks.parse(bookmark).only().position()) {
+            throw new Violation(RULE, name() + " has handled " + handled + ", and goes on after " + position);
+        }
+        cursor = position;
     }
 
-    /** A late confirmation of a process that has crashed may overtake the next one, which has begun further back. */
-    private void onRefusal(ReaderReply reply, boolean isOwnPosition) {
-        if (mayBeRemoved && reply.status() != Status.UNKNOWN_POSITION) {
-            names++;
-            mayBeRemoved = false;
-            handled = EffectRequest.CONFIRMED;
-            stored = EffectRequest.CONFIRMED;
-        } else if (isOwnPosition || reply.status() != Status.REMOVED || reply.position() > handled) {
-            throw new Violation(RULE, name() + " has handled " + handled + ", and is refused with " + reply);
+    private <E> void read(EventSubscription<E> events) {
+        running().when(events.next(WAIT), (page, failure) -> {
+            if (failure != null) {
+                onFailure(events, failure, false);
+                return;
+            }
+            page.forEach(this::handle);
+            if (!page.isEmpty() && random.nextBoolean()) {
+                events.confirm(page.get(page.size() - 1));
+            }
+            running().later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> read(events));
+        });
+    }
+
+    private void handle(Event<?> event) {
+        if (event.position() != nextWanted(cursor)) {
+            throw new Violation(RULE, name() + " has got position " + event.position() + " after " + cursor);
         }
-        register();
+        cursor = event.position();
+        handled = Math.max(handled, cursor);
+        bookmark = storesBookmark ? event.bookmark() : bookmark;
     }
 
     /**
-     * @param isOwnPosition whether the request has the stored position, which the cluster must accept
-     * @param again runs when there is no reply, or the version that runs has no events yet
+     * A late confirmation of a process that has crashed may overtake the next one, which has begun further back. But
+     * the cluster must accept the bookmark. The version that runs may have no events yet.
      */
-    private Consumer<Optional<byte[]>> then(Consumer<ReaderReply> onDone, boolean isOwnPosition, Runnable again) {
-        Consumer<ReaderReply> onRefused = reply -> onRefusal(reply, isOwnPosition);
-        RecordedClient sender = process.orElseThrow();
-        return outcome ->
-                sender.later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> outcome.flatMap(SimulatedReader::decode)
-                        .ifPresentOrElse(
-                                reply -> {
-                                    Consumer<ReaderReply> next = reply.status() == Status.DONE ? onDone : onRefused;
-                                    next.accept(reply);
-                                },
-                                again));
+    private void onFailure(EventSubscription<?> events, Throwable failure, boolean isRegistration) {
+        boolean isOutOfRange = is(Refusal.OUT_OF_RANGE, failure);
+        if (mayBeRemoved && (isOutOfRange || is(Refusal.NO_READER, failure))) {
+            names++;
+            mayBeRemoved = false;
+            handled = EffectRequest.CONFIRMED;
+            bookmark = NO_BOOKMARK;
+        } else if (isRegistration ? !mayPass(failure) : !isOutOfRange) {
+            throw new Violation(RULE, name() + " has handled " + handled + ", and fails with " + failure);
+        }
+        events.close();
+        running().later(random.nextInt(LONGEST_PAUSE_MILLIS), this::subscribe);
     }
 
-    private static Optional<ReaderReply> decode(byte[] reply) {
+    private static boolean mayPass(Throwable failure) {
+        return failure instanceof UnavailableException
+                || failure instanceof OutcomeUnknownException
+                || is(Refusal.UNSUPPORTED, failure)
+                || is(Refusal.SESSIONS_FULL, failure);
+    }
+
+    private static boolean is(Refusal refusal, Throwable failure) {
+        return failure instanceof RefusedException refused && refused.refusal() == refusal;
+    }
+
+    private Applied withKinds(byte[] query, Applied answer) {
         try {
-            return Optional.of(ReaderReply.decode(reply));
-        } catch (IOException refused) {
-            return Optional.empty();
+            ReaderReply page = ReaderReply.decode(answer.reply());
+            if (EffectRequest.decode(query).orElseThrow() instanceof EffectRequest.ReadEvents read) {
+                onPage(read, page);
+            }
+            List<Part> parts =
+                    page.events().stream().map(SimulatedReader::withKind).toList();
+            return new Applied(
+                    answer.index(), new ReaderReply(page.status(), page.position(), parts, page.source()).encode());
+        } catch (IOException noPage) {
+            return answer;
         }
     }
 
-    private void submit(EffectRequest command, Consumer<Optional<byte[]>> callback) {
-        process.orElseThrow().submit(machine, command.encode(), callback);
+    /** A reader that is removed before its first event cannot be told from a new one, which may begin at any time. */
+    private void onPage(EffectRequest.ReadEvents query, ReaderReply page) {
+        if (mayBeRemoved && query.after() == 0 && query.reader().equals(name()) && page.status() == Status.DONE) {
+            cursor = Math.max(cursor, page.position());
+            handled = Math.max(handled, cursor);
+        }
+    }
+
+    private static Part withKind(Part event) {
+        byte[] bytes = (isOfWantedKind(event.position()) ? "Wanted {}" : "Other {}").getBytes(UTF_8);
+        return new Part(event.position(), event.index(), event.time(), event.version(), 0, bytes, event.date());
+    }
+
+    private static boolean isOfWantedKind(long position) {
+        return position % 8 < 2;
+    }
+
+    private long nextWanted(long after) {
+        return !storesBookmark || isOfWantedKind(after + 1) ? after + 1 : nextWanted(after + 1);
     }
 }

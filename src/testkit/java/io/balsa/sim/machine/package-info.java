@@ -4,7 +4,8 @@
  * StepRecorder} notes what the machines do, and {@link MachineHistory} what the clients see. The package {@code replay}
  * then repeats these steps without a cluster.
  *
- * <p>For a typed machine, {@link Waiters} follow its stashed commands and a {@link SimulatedReader} reads its events.
- * Each of these programs runs in a {@link RecordedClient}. The package {@code effects} checks what they are told.
+ * <p>For a typed machine, {@link Waiters} follow its stashed commands and a {@link SimulatedReader} reads its events,
+ * both with the production typed clients. Each of these programs runs in a {@link RecordedClient}. The package {@code
+ * effects} checks what the cluster tells their clients.
  */
 package io.balsa.sim.machine;
