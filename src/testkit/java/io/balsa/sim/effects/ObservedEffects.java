@@ -59,6 +59,11 @@ public final class ObservedEffects {
         }
     }
 
+    /** Returns whether any handler has returned an effect. */
+    public boolean hasEffects() {
+        return hasEffects;
+    }
+
     /** Returns the number of events so far, which is the position of the newest. */
     public long emitted() {
         return emitted;

@@ -99,6 +99,9 @@ final class MachineRun {
         } catch (Violation | IOException failure) {
             problem = Optional.of(StackText.of(failure));
         }
+        recorder.effects().keySet().stream()
+                .filter(machine -> recorder.effects().get(machine).hasEffects())
+                .forEach(requests::noteEffects);
         return history.withQueries(recorder.steps());
     }
 

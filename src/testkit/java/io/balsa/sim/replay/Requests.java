@@ -33,7 +33,7 @@ public final class Requests {
     /** For each class of the generated commands, whether the machine could read one of them. */
     private final Map<String, Boolean> readable = new TreeMap<>();
 
-    /** The machines that are known to use effects. A stash is not declared, so it shows only in a reply. */
+    /** The machines that are known to use effects. A stash is not declared, so it shows only in a run. */
     private final Set<String> withEffects = new HashSet<>();
 
     private final boolean declareEffects;
@@ -65,9 +65,14 @@ public final class Requests {
 
     /** Returns the ticket in the reply to a command that a typed machine has stashed. */
     public Optional<Ticket> ticketIn(String machine, byte[] reply) {
-        Optional<StashReply> stashed = StashReply.in(reply).filter(any -> typedMachines.containsKey(machine));
-        stashed.ifPresent(any -> withEffects.add(machine));
-        return stashed.map(StashReply::ticket);
+        return StashReply.in(reply)
+                .filter(any -> typedMachines.containsKey(machine))
+                .map(StashReply::ticket);
+    }
+
+    /** Notes that a handler of a machine has returned an effect. */
+    public void noteEffects(String machine) {
+        withEffects.add(machine);
     }
 
     /** Reads the reply of a typed machine to one of the user's commands. */
