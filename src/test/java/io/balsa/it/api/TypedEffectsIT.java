@@ -73,8 +73,10 @@ final class TypedEffectsIT {
         return connection.machine(name + "-" + kind.name().toLowerCase(Locale.ROOT));
     }
 
-    @EachClientKind
-    void aWaiterAQueryATimerAndAReaderOutliveTheLeaderAndASnapshot(ClientKind kind) {
+    /** {@code EffectSeedsTest} and {@code SetClientSeedsTest} show this for the actor client. */
+    @Test
+    void aWaiterAQueryATimerAndAReaderOutliveTheLeaderAndASnapshot() {
+        ClientKind kind = ClientKind.HTTP;
         try (Connection connection = kind.open(cluster)) {
             TypedClient client = TypedClient.of(machine(connection, "failover", kind));
             EventSubscription<Note> notes = client.events("test", Note.class);
@@ -157,7 +159,9 @@ final class TypedEffectsIT {
         }
     }
 
+    /** In CI, {@code DeadlineSeedsTest} cancels a command in an outage. */
     @Test
+    @Tag("soak")
     void aWaiterThatIsCancelledInAnOutageIsWithdrawnAfterIt() {
         Config impatient =
                 ConfigFactory.parseString("raft.client.timeout = 5 s").withFallback(cluster.config());
