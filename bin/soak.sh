@@ -82,6 +82,7 @@ seeds() {
     longer EffectSeedsTest simulation.seeds=500
     longer DeadlineSeedsTest sim.deadlines=500
     longer ShardSeedsTest sim.shards=500
+    longer SetClientSeedsTest sim.sets=500
     longer IdleSeedsTest sim.idle=1000
     longer ResetSeedsTest sim.resets=1000
     longer SharedQuotaTest sim.quotas=100

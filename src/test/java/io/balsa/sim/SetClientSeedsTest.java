@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SetClientSeedsTest {
     static LongStream seeds() {
         return LongStream.iterate(Long.getLong("sim.firstSetSeed", 1), seed -> seed + 1)
-                .limit(Long.getLong("sim.sets", 2));
+                .limit(Long.getLong("sim.sets", 1));
     }
 
     @ParameterizedTest
@@ -28,6 +28,6 @@ final class SetClientSeedsTest {
 
     @Test
     void aSeedRepeatsItsRun() {
-        assertThat(new SetRun(4).play()).hasToString(new SetRun(4).play().toString());
+        assertThat(new SetRun(2).play()).hasToString(new SetRun(2).play().toString());
     }
 }

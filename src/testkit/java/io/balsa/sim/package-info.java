@@ -30,6 +30,7 @@
  * store          state on disk: its machines, programs, faults and model
  * lasting        runs whose faults stay
  * mistakes       runs with an operator who errs
+ * sets           real clients of sets of shards, while the shards move
  * runs           runs one seed; shrinks, records and reports a failure
  * cost           what a command costs
  * </pre>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Applied;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.sim.deadlines.DatabaseReader.Row;
 import io.balsa.sim.deadlines.Planner.Line;
@@ -14,6 +15,7 @@ import io.balsa.sim.server.SimConnection;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.SimServer;
 import io.balsa.storage.offline.StoredBackup;
+import io.balsa.typed.EncodedClient;
 import io.balsa.typed.Typed;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.protocol.CutShort;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -195,7 +198,7 @@ final class PlannerRun {
                 .ticket();
         SimConnection program = cluster.startProgram("waiter");
         CompletionStage<Boolean> alive = TypedClient.of(program.connection()).submit(new Planner.Wait());
-        runFor(15_000);
+        cancelInOutage();
         assertThat(alive).as("a waiter with a client").isNotDone();
         assertThat(cluster.await(new EffectRequest.ReadAnswer(silent, true).encode(), Duration.ZERO)
                         .flatMap(CutShort::in))
@@ -205,6 +208,24 @@ final class PlannerRun {
         environment.runtime().drain();
         assertThat(alive).as("a waiter whose client is closed").isCompletedExceptionally();
         repeat("the readers have all", this::hasReadLast);
+    }
+
+    /** A program cancels its command while it is cut off for longer than a request is repeated. It takes 15 s. */
+    private void cancelInOutage() {
+        SimConnection program = cluster.startProgram("canceller");
+        CompletableFuture<Applied> sent =
+                program.connection().submit(records.encode(new Planner.Wait())).toCompletableFuture();
+        CompletableFuture<Applied> waiting = new EncodedClient(program.connection()).replyTo(sent, false);
+        runFor(1000);
+        cluster.servers.forEach(server -> environment.network().cutBoth(server.id(), NodeId.of(program.processName())));
+        waiting.cancel(false);
+        runFor(7000);
+        environment.network().heal();
+        runFor(7000);
+        Ticket ticket = StashReply.in(sent.join().reply()).orElseThrow().ticket();
+        assertThat(cluster.await(new EffectRequest.ReadAnswer(ticket).encode(), Duration.ZERO))
+                .as("a cancelled command is withdrawn after the outage")
+                .hasValueSatisfying(reply -> assertThat(reply).isEqualTo(StashReply.forgotten()));
     }
 
     private boolean hasReadLast() {

@@ -34,6 +34,10 @@ final class Calls {
         return new TreeSet<>(acknowledged);
     }
 
+    long unacknowledged() {
+        return last - acknowledged.size();
+    }
+
     /** Returns how many may have been applied. */
     long notRefused() {
         return last - refused.size();

@@ -110,7 +110,8 @@ final class KeyUser {
             if (failure == null) {
                 history.onGrant(name, program, held);
                 program.later(
-                        program.random.nextInt(400), () -> program.call("release", held.closeAsync(), (no, none) -> {}));
+                        program.random.nextInt(400),
+                        () -> program.call("release", held.closeAsync(), (no, none) -> {}));
             }
         });
     }

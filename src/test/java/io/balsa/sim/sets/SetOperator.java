@@ -63,7 +63,8 @@ final class SetOperator {
     void start() {
         program.later(BETWEEN_STEPS_MILLIS, () -> {
             Step step = steps.element();
-            program.call(step.name(), step.request().get().handle(this::noted), (done, no) -> {
+            CompletionStage<Boolean> outcome = step.request().get().handle((nothing, failure) -> isSuccess(failure));
+            program.call(step.name(), outcome, (done, never) -> {
                 if (done) {
                     steps.remove().afterwards().run();
                 }
@@ -74,7 +75,7 @@ final class SetOperator {
         });
     }
 
-    private boolean noted(Void done, Throwable failure) {
+    private boolean isSuccess(Throwable failure) {
         lastFailure = String.valueOf(Waits.causeOf(failure));
         return failure == null;
     }
@@ -84,7 +85,9 @@ final class SetOperator {
     }
 
     private void onRemoved() {
-        assertThat(votesIn(SimEnvironment.GROUP)).as("a removed node has a vote").isFalse();
+        assertThat(votesIn(SimEnvironment.GROUP))
+                .as("a removed node has a vote")
+                .isFalse();
         isRemoved = true;
         node.lose(all -> true);
     }

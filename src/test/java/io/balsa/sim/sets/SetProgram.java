@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -103,14 +104,15 @@ final class SetProgram {
         boolean isOutage = failure instanceof UnavailableException
                 || failure instanceof OutcomeUnknownException
                 || failure instanceof SessionLostException;
-        if (!(isOutage && mayFail) && !(failure instanceof TakenException || failure instanceof CancellationException)) {
+        if (!(isOutage && mayFail)
+                && !(failure instanceof TakenException || failure instanceof CancellationException)) {
             throw new Violation("A call fails only for a fault, but " + kind + " of " + id, failure);
         }
     }
 
     /** Runs an action in this process after some milliseconds, unless the program has ended. */
     void later(int millis, Runnable action) {
-        process.after(Duration.ofMillis(millis), () -> {
+        Future<?> unused = process.after(Duration.ofMillis(millis), () -> {
             if (!isClosed) {
                 checked(action);
             }

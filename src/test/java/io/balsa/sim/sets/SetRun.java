@@ -16,6 +16,7 @@ import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.runtime.EventCounts;
 import io.balsa.sim.runtime.SimRuntime;
 import io.balsa.sim.server.Tuning;
+import io.balsa.sim.shards.RestingShards;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
 import java.time.Duration;
@@ -40,8 +41,8 @@ public final class SetRun {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     /** Artery duplicates no request. Of two copies, one might be refused and the other applied. */
-    private static final NetworkConditions LOSSY = new NetworkConditions(
-            0.02, 0, Duration.ofMillis(1), Duration.ofMillis(10), 0.01, Duration.ofMillis(200));
+    private static final NetworkConditions LOSSY =
+            new NetworkConditions(0.02, 0, Duration.ofMillis(1), Duration.ofMillis(10), 0.01, Duration.ofMillis(200));
 
     private static final Settings.Snapshots OFTEN =
             new Settings.Snapshots(1 << 20, 1, 1 << 20, 40, 0, 0, 2, 4096, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
@@ -89,8 +90,10 @@ public final class SetRun {
         cluster.nodes().forEach(node -> node.declare("", KEYS, JOBS).run(Machine::new));
         runtime = cluster.environment().runtime();
         network = cluster.environment().network();
-        if (seed % 8 != 0) {
-            network.passObjects(); // encoding takes nearly half of the time
+        if (seed % 10 != 0) { // Raft's checks and the encoding take most of the time
+            network.passObjects();
+            cluster.skipRaftChecks();
+            cluster.skipRaftChecks(JOBS);
         }
         ofOperator = new SetProgram("operator", cluster);
         operator = new SetOperator(ofOperator, cluster, any(cluster.nodes()), seed % 2 == 0);
@@ -132,10 +135,13 @@ public final class SetRun {
         counts.add("programs", 1);
         SetProgram program = new SetProgram("program" + counts.get("programs"), cluster);
         Map<String, Set<NodeId>> firstVoters = new HashMap<>();
-        Consumer<String> onServed = group -> SetOperator.votersOf(cluster, group).ifPresent(voters -> {
-            counts.add("served", 1);
-            counts.add("moved", firstVoters.computeIfAbsent(group, first -> voters).equals(voters) ? 0 : 1);
-        });
+        Consumer<String> onServed =
+                group -> SetOperator.votersOf(cluster, group).ifPresent(voters -> {
+                    counts.add("served", 1);
+                    counts.add(
+                            "moved",
+                            firstVoters.computeIfAbsent(group, first -> voters).equals(voters) ? 0 : 1);
+                });
         User user = new User(
                 program, new KeyUser(program, keys, onServed), new JobUser(program, jobs, onServed), firstVoters);
         user.keys().start();
@@ -144,11 +150,14 @@ public final class SetRun {
     }
 
     private void fault() {
-        ShardedNode node = any(cluster.nodes());
+        ShardedNode node = new RestingShards(cluster)
+                .leader(any(GROUPS))
+                .filter(leader -> random.nextBoolean())
+                .orElseGet(() -> any(cluster.nodes()));
         SetProgram program = random.nextInt(4) == 0 ? ofOperator : any(users).program();
         List<NodeId> nodes = cluster.nodes().stream().map(ShardedNode::id).toList();
         Duration pause = Duration.ofMillis(random.nextInt(100, 3000));
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(11)) {
             case 0 -> node.cutPower();
             case 1 -> node.kill();
             case 2 -> node.pause(pause);
@@ -196,6 +205,7 @@ public final class SetRun {
         keys.check(stored.get(0));
         jobs.check();
         counts.add("notes", notes.get(0));
+        counts.add("failedPuts", keys.puts.unacknowledged());
     }
 
     private void closeAll() {

@@ -225,6 +225,11 @@ public final class ShardedCluster {
         set.groups().stream().map(this::checksOf).forEach(GroupChecks::turnOff);
     }
 
+    /** Does the same for another set that the nodes declare. */
+    public void skipRaftChecks(ShardSet other) {
+        other.groups().stream().map(this::checksOf).forEach(GroupChecks::turnOff);
+    }
+
     /** From now on, a node may delete the folder of a voter. */
     public void expectRemoval() {
         histories.expectRemoval();

@@ -106,7 +106,7 @@ final class SimulatedReader {
         kill();
         process = Optional.of(new RecordedClient(program + "-" + ++starts, context, started -> {
             started.later(0, this::subscribe);
-            started.later(random.nextInt(LONGEST_LIFE_MILLIS), this::crash);
+            started.later(random.nextInt(LONGEST_LIFE_MILLIS / (storesBookmark ? 2 : 1)), this::crash);
             started.later(random.nextInt(4 * LONGEST_LIFE_MILLIS), this::remove);
         }));
     }
@@ -141,7 +141,8 @@ final class SimulatedReader {
         if (handled == EffectRequest.CONFIRMED || (mayBeRemoved && (!storesBookmark || handled == 0))) {
             handled = Math.max(handled, position);
         }
-        if (position >= nextWanted(handled) || position < Bookmarks.parse(bookmark).only().position()) {
+        if (position >= nextWanted(handled)
+                || position < Bookmarks.parse(bookmark).only().position()) {
             throw new Violation(RULE, name() + " has handled " + handled + ", and goes on after " + position);
         }
         cursor = position;
@@ -154,7 +155,7 @@ final class SimulatedReader {
                 return;
             }
             page.forEach(this::handle);
-            if (!page.isEmpty() && random.nextBoolean()) {
+            if (!page.isEmpty() && random.nextInt(4) > 0) {
                 events.confirm(page.get(page.size() - 1));
             }
             running().later(random.nextInt(LONGEST_PAUSE_MILLIS), () -> read(events));
@@ -228,7 +229,7 @@ final class SimulatedReader {
     }
 
     private static boolean isOfWantedKind(long position) {
-        return position % 8 < 2;
+        return position % 12 < 2;
     }
 
     private long nextWanted(long after) {
