@@ -395,7 +395,7 @@ public final class ReaderInstance<E> {
 
     /** Does {@link #close} for a program that has failed or is terminated, and gives it a moment to confirm. */
     public CompletionStage<?> closeAbruptly() {
-        Future<?> unused = timers.completeAfter(drained, null, ABRUPT_DRAIN);
+        Future<?> unused = drainWithin(ABRUPT_DRAIN);
         return closeWhenDrained();
     }
 
@@ -413,7 +413,7 @@ public final class ReaderInstance<E> {
         election.endCampaign();
         Optional.ofNullable(events).ifPresent(EventSubscription::close);
         checkDrained();
-        Future<?> unused = timers.completeAfter(drained, null, SLOW)
+        Future<?> unused = drainWithin(SLOW)
                 .thenCompose(over -> lastConfirmation)
                 .thenCompose(ended -> election.leave())
                 .whenComplete((done, expiresLater) -> left.complete(null));
@@ -438,5 +438,10 @@ public final class ReaderInstance<E> {
     @Override
     public String toString() {
         return description;
+    }
+
+    /** The limit must not wait for the program's callbacks, because one of them may be what hangs. */
+    private CompletableFuture<Void> drainWithin(Duration limit) {
+        return connection.runtime().direct().runtime().timers().completeAfter(drained, null, limit);
     }
 }
