@@ -140,6 +140,17 @@ public final class SimSystem {
         });
     }
 
+    /** Stops the actors of a process, whose other tasks go on. */
+    public void stopActors(SimProcess process) {
+        topActors.stream()
+                .filter(topActor -> topActor.process() == process)
+                .forEach(topActor -> system.tell(context -> {
+                    context.unwatch(topActor.ref()[0]);
+                    context.stop(topActor.ref()[0]);
+                }));
+        topActors.removeIf(topActor -> topActor.process() == process);
+    }
+
     private void stop(TopActor topActor) {
         system.tell(context -> {
             if (topActor.ref()[0] != null) {

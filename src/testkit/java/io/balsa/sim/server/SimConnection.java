@@ -82,6 +82,7 @@ public final class SimConnection implements ClientEnvironment {
     /** Does what {@link Connection#close} does after its waits. The stages fail in the next tasks of the process. */
     public void close() {
         queue.beginOrderlyClose();
+        environment.system().stopActors(process);
         connection.runtime().endRequests();
     }
 
