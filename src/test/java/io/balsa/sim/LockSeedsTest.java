@@ -4,8 +4,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Some seeds with programs that use locks, keys that expire, and watches. {@code bin/sim.sh --profile locks} runs more
- * of them.
+ * Some seeds with programs that use locks, watches, subscriptions and the administration. {@code bin/sim.sh --profile
+ * locks} runs more of them.
  */
 @Tag("long")
 final class LockSeedsTest {

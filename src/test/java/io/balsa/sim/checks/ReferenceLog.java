@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -138,6 +139,18 @@ public final class ReferenceLog {
         check(slot == committed.size(), "Commits have no gap", "at", committed.size(), entry);
         committed.add(new Committed(entry, inTerm));
         return true;
+    }
+
+    /** Whether an entry is committed, with these very bytes if a server has sent it to another one. */
+    public boolean isCommitted(LogEntry entry) {
+        int hash = Arrays.hashCode(Entries.of(entry).toByteArray());
+        return entry.index() <= committed.size()
+                && committed.get((int) entry.index() - 1).id().equals(entry.id())
+                && contents.getOrDefault(entry.id(), hash) == hash;
+    }
+
+    public Optional<NodeId> leaderOf(long term) {
+        return Optional.ofNullable(leaders.get(term));
     }
 
     public List<Committed> committed() {

@@ -30,16 +30,29 @@ public abstract class ClientProgram {
     }
 
     public final void start() {
-        process = new ProgramProcess(NodeId.of(name + "-" + ++starts), cluster, this::run);
+        process = boot(NodeId.of(name + "-" + ++starts));
+    }
+
+    protected ProgramProcess boot(NodeId id) {
+        return new ProgramProcess(id, cluster, this::run);
+    }
+
+    /** Ends the process. */
+    public void stop() {
+        process.kill();
     }
 
     public final void crash() {
-        process.kill();
+        stop();
         start();
     }
 
     public final String name() {
         return name;
+    }
+
+    protected final Cluster cluster() {
+        return cluster;
     }
 
     public final ProgramProcess process() {

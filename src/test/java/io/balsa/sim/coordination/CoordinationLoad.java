@@ -5,43 +5,64 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.lock.LockMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.sim.checks.SafetyChecks;
 import io.balsa.sim.cluster.ClientProgram;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.coordination.ObservedMachine.Observer;
+import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.runtime.EventCounts;
 import io.balsa.sim.runtime.SimProcess;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Programs that use locks, keys that expire, and watches, and the checks of what they see. The servers get the state
- * machines for them beside that of the simulator.
+ * Programs that use locks, keys that expire, watches and registrations, and the checks of what they see. The servers
+ * get the state machines for them beside that of the simulator.
  */
 public final class CoordinationLoad {
     private static final int LOCK_PROGRAMS = 3;
 
     private final SafetyChecks safety;
     private final KeptSessions sessions = new KeptSessions();
-    private final LockChecks locks = new LockChecks(sessions);
+    private final LockChecks locks;
     private final KeyChecks keys = new KeyChecks(sessions);
-    private final List<LockProgram> lockPrograms = new ArrayList<>();
     private final List<ClientProgram> programs = new ArrayList<>();
 
     /** Must be created before the servers start. */
-    public CoordinationLoad(Cluster cluster) {
+    public CoordinationLoad(Cluster cluster, SplittableRandom random) {
         safety = cluster.safety();
+        locks = new LockChecks(sessions, safety::report);
         safety.alsoCheck(locks::checkHolders);
         cluster.environment().addMachines(this::withMachines);
+        cluster.environment().network().addTap(new DuplicateRecorder());
         for (int i = 1; i <= LOCK_PROGRAMS; i++) {
-            lockPrograms.add(new LockProgram("h" + i, cluster, sessions, locks));
+            programs.add(new LockProgram("h" + i, cluster, sessions, locks, keys));
         }
-        programs.addAll(lockPrograms);
-        programs.add(new KeyWatcher("v1", cluster, keys, "", true));
-        programs.add(new KeyWatcher("v2", cluster, keys, "k1", false));
+        programs.add(new WatchProgram("v1", cluster, keys, Optional.of("k1").filter(key -> random.nextInt(3) == 0)));
+        if (random.nextBoolean()) {
+            programs.add(new KeyWatcher("v2", cluster, keys));
+        }
+        if (random.nextBoolean()) {
+            programs.add(new RegisteredProgram("r1", cluster, sessions, keys));
+        }
+    }
+
+    private final class DuplicateRecorder implements SimNetwork.Tap {
+        @Override
+        public void onSend(SimNetwork.Transmission transmission) {}
+
+        @Override
+        public void onDuplicate(SimNetwork.Transmission transmission) {
+            if (transmission.message() instanceof ClientRequest.Submit submit) {
+                Arrays.stream(submit.commands()).forEach(keys::recordDuplicate);
+            }
+        }
     }
 
     private StateMachine withMachines(SimProcess process, StateMachine main) {
@@ -61,22 +82,13 @@ public final class CoordinationLoad {
         };
     }
 
-    public void start() {
-        programs.forEach(ClientProgram::start);
+    public List<ClientProgram> programs() {
+        return programs;
     }
 
-    /** The programs release what they have, and end. */
-    public void close() {
-        programs.forEach(ClientProgram::close);
-    }
-
-    /** Whether all programs have ended, and nothing is left of them. */
+    /** Whether nothing is left of the programs in the cluster. */
     public boolean isDone() {
-        return locks.areAllFree() && keys.areAllGone() && programs.stream().allMatch(ClientProgram::isDone);
-    }
-
-    public ClientProgram anyProgram(SplittableRandom random) {
-        return programs.get(random.nextInt(programs.size()));
+        return locks.areAllFree() && keys.areAllGone();
     }
 
     /** The commands that these machines have applied, by index. */
@@ -87,12 +99,7 @@ public final class CoordinationLoad {
     }
 
     public void count(EventCounts counts) {
-        counts.add("grants", locks.grants());
-        counts.add("fromQueue", locks.fromQueue());
-        counts.add("afterLoss", locks.afterLoss());
-        counts.add(
-                "sessionsLost",
-                lockPrograms.stream().mapToLong(LockProgram::lost).sum());
+        counts.add(locks.counts());
         counts.add("sessionsEnded", sessions.ended());
         counts.add("valuesExpired", keys.expired());
         counts.add("changesWatched", keys.watched());

@@ -19,17 +19,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Checks keys that expire, and what watchers learn about them. Works out from the commands and their log times alone
  * which key has which value.
  */
 final class KeyChecks {
+    /** The map that has all keys. */
+    static final String MAP = "m";
+
     private final KeptSessions sessions;
     private final ReplicaSteps<Map<String, String>> steps = new ReplicaSteps<>();
     private final TreeMap<String, Value> values = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
     private final Map<Long, String> applied = new HashMap<>();
+    private final Map<String, Integer> timesStored = new HashMap<>();
+    private final List<String> duplicates = new ArrayList<>();
     private long expired;
     private long watched;
     private long gaps;
@@ -42,13 +48,18 @@ final class KeyChecks {
     private record Value(String text, long end, long session) {}
 
     /** A change of a key; without a value, it was removed. */
-    private record Change(long index, String key, Optional<String> value) {
+    record Change(long index, String key, Optional<String> value) {
         static Change of(KvReply.Change change) {
             return new Change(
                     change.index(),
                     new String(change.key(), UTF_8),
                     change.value().map(value -> new String(value, UTF_8)));
         }
+    }
+
+    /** Returns the key of the store for a key of {@link #MAP}. */
+    static String inMap(String key) {
+        return MAP + "/" + key;
     }
 
     /** Values whose time was over. */
@@ -75,19 +86,56 @@ final class KeyChecks {
         return values.isEmpty();
     }
 
+    Optional<String> valueOf(String key) {
+        return Optional.ofNullable(values.get(key)).map(Value::text);
+    }
+
+    int timesStored(String value) {
+        return timesStored.getOrDefault(value, 0);
+    }
+
+    /** The network has made a second copy of a command, which Artery never does. */
+    void recordDuplicate(byte[] command) {
+        duplicates.add(new String(command, UTF_8));
+    }
+
+    /**
+     * A program was told whether its write has stored a value that no other write has. A server may refuse one copy of
+     * a duplicate and apply the other, and the client then rightly repeats the write in its next session.
+     */
+    void checkConfirmed(String value, boolean stored) {
+        int surplus = timesStored(value) - (stored ? 1 : 0);
+        if (surplus < 0 || (surplus > 0 && !isDuplicate(value))) {
+            throw new Violation("Writers are told the truth", value + " was stored " + timesStored(value) + " times");
+        }
+    }
+
+    private boolean isDuplicate(String value) {
+        return duplicates.stream().anyMatch(Pattern.compile(value + "(?!\\d)").asPredicate());
+    }
+
+    /** Returns how many changes there were up to an index. */
+    int changesUpTo(long index) {
+        return changesBetween(-1, index).size();
+    }
+
+    /** Returns the changes after so many. */
+    List<Change> changesFrom(int position) {
+        return changes.subList(position, changes.size());
+    }
+
     /** The index of the last change; 0 when there was none. */
     long lastChange() {
         return changes.isEmpty() ? 0 : changes.get(changes.size() - 1).index();
     }
 
     /**
-     * A watcher has asked for the changes of some keys after an index. It gets each of them once and in order; after a
+     * A watcher has asked for the changes after an index. It gets each of them once and in order; after a
      * gap, it gets the state at {@code next}.
      */
-    void checkAnswer(Predicate<String> keys, long after, KvReply.Changes answer) {
+    void checkAnswer(long after, KvReply.Changes answer) {
         List<Change> seen = answer.changes().stream().map(Change::of).toList();
-        List<Change> expected = (answer.gap() ? stateAt(answer.next()) : changesBetween(after, answer.next()))
-                .stream().filter(change -> keys.test(change.key())).toList();
+        List<Change> expected = answer.gap() ? stateAt(answer.next()) : changesBetween(after, answer.next());
         boolean isComplete = (answer.gap() && answer.more())
                 ? expected.subList(0, Math.min(seen.size(), expected.size())).equals(seen)
                 : expected.equals(seen);
@@ -105,7 +153,7 @@ final class KeyChecks {
                 .toList();
     }
 
-    private List<Change> stateAt(long index) {
+    List<Change> stateAt(long index) {
         TreeMap<String, Change> state = new TreeMap<>();
         for (Change change : changesBetween(-1, index)) {
             if (change.value().isPresent()) {
@@ -180,6 +228,7 @@ final class KeyChecks {
             long end = ofSession ? SessionMachine.NEVER : origin.time() + put.ttlMillis();
             values.put(key, new Value(text, end, ofSession ? origin.session() : 0));
             changes.add(new Change(origin.index(), key, Optional.of(text)));
+            timesStored.merge(text, 1, Integer::sum);
         } else if (command instanceof KvCommand.Delete delete) {
             remove(origin, new String(delete.key(), UTF_8));
         } else if (command instanceof KvCommand.Transaction transaction
@@ -189,8 +238,7 @@ final class KeyChecks {
     }
 
     private boolean holds(KvCommand.Condition condition) {
-        Optional<String> present = Optional.ofNullable(values.get(new String(condition.key(), UTF_8)))
-                .map(Value::text);
+        Optional<String> present = valueOf(new String(condition.key(), UTF_8));
         return present.equals(condition.expected().map(value -> new String(value, UTF_8)));
     }
 

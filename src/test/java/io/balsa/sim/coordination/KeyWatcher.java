@@ -12,8 +12,8 @@ import io.balsa.sim.runtime.Violation;
 import java.time.Duration;
 
 /**
- * A program that follows the changes of a key, or of all keys. After a crash it continues where it was. Now and then it
- * asks only after a while, so that it has missed many changes.
+ * Follows the changes of all keys, and misbehaves on purpose: unlike a real watch, it asks for tiny pages, and now and
+ * then stays away until it has missed many changes. After a crash it continues where it was.
  */
 final class KeyWatcher extends ClientProgram {
     private static final int MOST_CHANGES = 5;
@@ -21,17 +21,13 @@ final class KeyWatcher extends ClientProgram {
     private static final int LONGEST_ABSENCE_MILLIS = 2500;
 
     private final KeyChecks checks;
-    private final String key;
-    private final boolean prefix;
 
     /** It begins with the present values. */
     private long after = -1;
 
-    KeyWatcher(String name, Cluster cluster, KeyChecks checks, String key, boolean prefix) {
+    KeyWatcher(String name, Cluster cluster, KeyChecks checks) {
         super(name, cluster);
         this.checks = checks;
-        this.key = key;
-        this.prefix = prefix;
     }
 
     @Override
@@ -47,7 +43,7 @@ final class KeyWatcher extends ClientProgram {
     private void ask() {
         long known = after;
         int most = 1 + random().nextInt(MOST_CHANGES);
-        byte[] query = new KvQuery.Changes(key.getBytes(UTF_8), prefix, known, most).encode();
+        byte[] query = new KvQuery.Changes(KeyChecks.inMap("").getBytes(UTF_8), true, known, most).encode();
         process()
                 .await(
                         process()
@@ -61,7 +57,7 @@ final class KeyWatcher extends ClientProgram {
     private void onAnswer(long known, byte[] reply) {
         try {
             KvReply.Changes changes = KvReply.decode(reply).changes();
-            checks.checkAnswer(changed -> prefix ? changed.startsWith(key) : changed.equals(key), known, changes);
+            checks.checkAnswer(known, changes);
             after = changes.next();
         } catch (MalformedException e) {
             throw new Violation("Answers arrive whole", e);

@@ -7,6 +7,8 @@ import io.balsa.sim.cluster.ProgramProcess;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.load.ClientPopulation;
+import io.balsa.sim.load.OperatorProgram;
+import io.balsa.sim.load.Programs;
 import io.balsa.sim.network.NetworkConditions;
 import io.balsa.sim.network.SimRoute;
 import io.balsa.sim.plan.FaultKind;
@@ -70,6 +72,7 @@ public final class FaultInjector {
             server.disk().full(false);
         }
         cluster.boot();
+        clientPopulation.programs().ifPresent(Programs::afterFaults);
         context.note("the faults end");
     }
 
@@ -148,7 +151,11 @@ public final class FaultInjector {
      * the joint configuration.
      */
     private void reform() {
-        context.note(membershipFaults.change(context.random()));
+        operator()
+                .filter(OperatorProgram::changesMembers)
+                .ifPresentOrElse(
+                        operator -> operator.reform(context.random()),
+                        () -> context.note(membershipFaults.change(context.random())));
         if (context.random().nextInt(3) == 0) {
             SplittableRandom ownRandom = context.random().split();
             context.schedule()
@@ -183,7 +190,11 @@ public final class FaultInjector {
 
     private void transfer() {
         NodeId target = context.randomServer();
-        cluster.servers().forEach(server -> cluster.members().adminClient().transfer(server, Optional.of(target)));
+        if (operator().isPresent()) {
+            operator().get().transfer(target);
+        } else {
+            cluster.servers().forEach(server -> cluster.members().adminClient().transfer(server, Optional.of(target)));
+        }
         context.note("the leader is asked to hand over to " + target);
         if (context.random().nextInt(3) == 0) {
             context.later(1, 40, network::cutRoutesToLeaders);
@@ -192,6 +203,13 @@ public final class FaultInjector {
 
     private void snapshot(ClusterServer server) {
         context.note(server.id() + " is asked for a snapshot");
-        cluster.members().adminClient().snapshot(server);
+        operator().ifPresentOrElse(operator -> operator.snapshot(server.id()), () -> cluster.members()
+                .adminClient()
+                .snapshot(server));
+    }
+
+    /** The program that sends the requests of an operator through the real client, if the run has one. */
+    private Optional<OperatorProgram> operator() {
+        return clientPopulation.programs().flatMap(Programs::operator);
     }
 }

@@ -4,7 +4,6 @@ import io.balsa.model.NodeId;
 import io.balsa.sim.checks.ClientHistory;
 import io.balsa.sim.cluster.ClientProgram;
 import io.balsa.sim.cluster.Cluster;
-import io.balsa.sim.coordination.CoordinationLoad;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.plan.FaultProfile;
 import io.balsa.sim.plan.RunConditions;
@@ -25,7 +24,7 @@ public final class ClientPopulation {
     private final List<RealClientLoad> realClientLoads = new ArrayList<>();
     private final List<LeaseReader> leaseReaders = new ArrayList<>();
     private final List<FloodingClient> floodingClients = new ArrayList<>();
-    private final Optional<CoordinationLoad> coordinationLoad;
+    private final Optional<Programs> programs;
 
     public ClientPopulation(
             Cluster cluster, ClientHistory clientHistory, RunConditions runConditions, FaultProfile profile) {
@@ -37,7 +36,7 @@ public final class ClientPopulation {
             clients.add(new SimulatedClient("c" + i, cluster, clientHistory, true));
         }
         clients.add(new SimulatedClient("c4", cluster, clientHistory, false));
-        coordinationLoad = locks ? Optional.of(new CoordinationLoad(cluster)) : Optional.empty();
+        programs = locks ? Optional.of(new Programs(cluster, runConditions)) : Optional.empty();
         if (!few) {
             addOthers(runConditions);
         }
@@ -60,7 +59,7 @@ public final class ClientPopulation {
         clients.forEach(SimulatedClient::start);
         realClientLoads.forEach(RealClientLoad::start);
         leaseReaders.forEach(LeaseReader::start);
-        coordinationLoad.ifPresent(CoordinationLoad::start);
+        programs.ifPresent(Programs::start);
     }
 
     /** Clients begin nothing new from now on. */
@@ -68,23 +67,27 @@ public final class ClientPopulation {
         clients.forEach(SimulatedClient::close);
         realClientLoads.forEach(RealClientLoad::close);
         leaseReaders.forEach(LeaseReader::close);
-        coordinationLoad.ifPresent(CoordinationLoad::close);
+        programs.ifPresent(Programs::close);
     }
 
     public boolean isIdle() {
         return clients.stream().allMatch(SimulatedClient::isIdle)
                 && realClientLoads.stream().allMatch(RealClientLoad::isIdle)
-                && coordinationLoad.stream().allMatch(CoordinationLoad::isDone);
+                && programs.stream().allMatch(Programs::areDone);
     }
 
-    /** A program that uses locks or watches keys. */
+    /** The programs with the real client, in a run that has locks. */
+    public Optional<Programs> programs() {
+        return programs;
+    }
+
     public ClientProgram anyProgram(SplittableRandom random) {
-        return coordinationLoad.orElseThrow().anyProgram(random);
+        return programs.orElseThrow().any(random);
     }
 
     /** The commands of other state machines than that of the simulator, by index. */
     public Map<Long, String> appliedByOtherMachines() {
-        return coordinationLoad.map(CoordinationLoad::applied).orElse(Map.of());
+        return programs.map(Programs::applied).orElse(Map.of());
     }
 
     /** Sends up to 200 commands and as many queries to a random server at once. */
@@ -127,6 +130,6 @@ public final class ClientPopulation {
                 realClientLoads.stream().mapToLong(RealClientLoad::done).sum());
         counts.add(
                 "busy", floodingClients.stream().mapToLong(FloodingClient::busy).sum());
-        coordinationLoad.ifPresent(load -> load.count(counts));
+        programs.ifPresent(all -> all.count(counts));
     }
 }

@@ -15,7 +15,7 @@ public enum FaultProfile {
     MEMBERS,
     SNAPSHOTS,
     LEASES,
-    /** All kinds of faults, on clusters whose clients use locks, keys that expire, and watches. */
+    /** All kinds of faults, with programs that use locks, watches, subscriptions and the administration. */
     LOCKS,
 
     /** All kinds of faults, on clusters with state on disk. A third of them have the clients of {@link #LOCKS}. */

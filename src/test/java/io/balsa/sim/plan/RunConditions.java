@@ -30,7 +30,7 @@ import java.util.SplittableRandom;
  * @param leaseReader whether a {@code LeaseReader} sends lease reads all the time
  * @param contestedLeases whether conditions are as hard on leases as allowed
  * @param preferences whether some servers are preferred as leaders
- * @param locks whether there are programs that use locks, keys that expire, and watches ({@code CoordinationLoad})
+ * @param locks whether there are programs that use locks and the rest of the public API ({@code Programs})
  */
 public record RunConditions(
         int servers,
@@ -109,6 +109,10 @@ public record RunConditions(
         List<FaultKind> ofMembers = List.of(FaultKind.REFORM, FaultKind.LOST_DISK);
         if (drawn.contains(FaultKind.FILE_DAMAGE) && !Collections.disjoint(drawn, ofMembers)) {
             drawn.removeAll(random.nextInt(4) == 0 ? ofMembers : List.of(FaultKind.FILE_DAMAGE));
+        }
+        if (profile == FaultProfile.LOCKS && drawn.contains(FaultKind.REFORM)) {
+            // Several changes must follow each other before the addresses of a program are outdated.
+            drawn.addAll(Collections.nCopies(3, FaultKind.REFORM));
         }
         return List.copyOf(drawn);
     }

@@ -14,6 +14,7 @@ import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.lasting.LastingRun;
 import io.balsa.sim.load.ClientPopulation;
+import io.balsa.sim.load.Programs;
 import io.balsa.sim.mistakes.MistakeRun;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.plan.FaultKind;
@@ -153,6 +154,7 @@ public final class FaultRun {
         await(faultInjector.membershipFaults()::isDone, "every server that lost its disk is known by its new one");
         clientPopulation.close();
         await(clientPopulation::isIdle, "every client gets its answer");
+        clientPopulation.programs().ifPresent(Programs::stop);
         storeRun.ifPresent(store -> store.finish(this::await));
         awaitComparison();
         await(cluster.clusterState()::isSettled, "all logs are equal");
@@ -302,7 +304,9 @@ public final class FaultRun {
 
     private void require(boolean holds, String what) {
         if (!holds) {
-            throw new Violation("Liveness: " + what, cluster.toString());
+            throw new Violation(
+                    "Liveness: " + what,
+                    cluster + clientPopulation.programs().map(all -> "; " + all).orElse(""));
         }
     }
 }
