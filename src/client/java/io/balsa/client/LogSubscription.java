@@ -250,10 +250,10 @@ public final class LogSubscription implements AutoCloseable {
 
     /**
      * Finds out from the status of the servers why they refuse the index. They give the same refusal for an index that
-     * is compacted and for one that they have not applied yet.
+     * is compacted and for one that they have not applied yet. A server that lags proves nothing: it may be removed.
      */
     private synchronized void onOutOfRange(Collection<Status> servers) {
-        long oldestIndex = servers.stream().mapToLong(Status::firstIndex).min().orElse(0);
+        long oldestIndex = oldestIndex(servers, next);
         long newest = servers.stream()
                 .flatMap(server -> server.replica().stream())
                 .mapToLong(Replica::generation)
@@ -264,10 +264,19 @@ public final class LogSubscription implements AutoCloseable {
         } else if (oldestIndex > next) {
             fail(new LogGapException(next, oldestIndex));
         } else if (hasRead && isAheadOf(servers)) {
-            fail(LogGapException.ahead(next, oldestIndex));
+            fail(LogGapException.ahead(next, oldestIndex(servers, 0)));
         } else {
             subscribe();
         }
+    }
+
+    /** Returns the oldest entry of the servers that have applied an index; 0 if there is none. */
+    private static long oldestIndex(Collection<Status> servers, long applied) {
+        return servers.stream()
+                .filter(server -> server.applied() >= applied)
+                .mapToLong(Status::firstIndex)
+                .min()
+                .orElse(0);
     }
 
     /**
