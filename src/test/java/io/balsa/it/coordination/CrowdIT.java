@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,7 +95,9 @@ final class CrowdIT {
                 .toCompletableFuture();
     }
 
+    /** In CI, {@code LockSeedsTest} checks real watches while leaders crash. */
     @Test
+    @Tag("soak")
     void watchersSeeEachChangeOnceAndInOrderThroughTwoLeaderKills() throws Exception {
         try (TestCluster cluster = TestCluster.start(KeyValueMachine::new)) {
             Connection connection = cluster.client();
