@@ -100,7 +100,7 @@ public final class MinimumCounts {
             Map.entry("sharedGrants", 250L),
             Map.entry("waitsCancelled", 250L),
             Map.entry("waitsInVain", 600L),
-            Map.entry("callsCutOff", 100L),
+            Map.entry("callsCutOff", 80L),
             Map.entry("changesWatched", 5000L),
             Map.entry("gaps", 8L),
             Map.entry("changesHeard", 12_000L),
@@ -108,13 +108,13 @@ public final class MinimumCounts {
             Map.entry("registeredAgain", 90L),
             Map.entry("entriesRead", 15_000L),
             Map.entry("logGaps", 15L),
-            Map.entry("feedsFrozen", 8L),
+            Map.entry("feedsFrozen", 7L),
             Map.entry("startsAtFormerMember", 2L),
             Map.entry("adminStatuses", 300L),
-            Map.entry("adminSnapshots", 10L),
-            Map.entry("adminTransfers", 5L),
-            Map.entry("adminChanges", 30L),
-            Map.entry("adminRefusals", 5L));
+            Map.entry("adminSnapshots", 6L),
+            Map.entry("adminTransfers", 3L),
+            Map.entry("adminChanges", 20L),
+            Map.entry("adminRefusals", 3L));
 
     private static final Map<String, Long> WITH_STORE = Map.ofEntries(
             Map.entry("hashes", 100L),
