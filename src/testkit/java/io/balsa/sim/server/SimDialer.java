@@ -32,6 +32,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 @InternalApi
 public final class SimDialer implements Dialer {
+    /** The names of a client's subscriber actors begin with this. */
+    private static final String SUBSCRIBER = "feed-";
+
     private final NodeId id;
     private final SimEnvironment environment;
     private final Function<String, Receiver> receivers;
@@ -136,12 +139,17 @@ public final class SimDialer implements Dialer {
                 .unsafeUpcast();
     }
 
-    /** A forwarder ends with its actor, because a server may watch it in place of that actor. */
+    /**
+     * A forwarder ends with its actor, because a server may watch it in place of that actor. That of a subscriber
+     * stays: no server watches it, and Pekko notifies more than four watchers in an order that no seed decides.
+     */
     private Behavior<Object> forward(Forwarded target) {
         SimRoute back = new SimRoute(target.route().to(), target.route().from());
         ActorRef<Object> actor = target.actor().unsafeUpcast();
         return Behaviors.setup(context -> {
-            context.watch(actor);
+            if (!actor.path().name().startsWith(SUBSCRIBER)) {
+                context.watch(actor);
+            }
             return Behaviors.receive(Object.class)
                     .onAnyMessage(message -> {
                         Object sent = withForwarders(message, back, context);
