@@ -9,8 +9,7 @@ import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,8 +57,7 @@ final class CallbackThread {
     private final Deque<Answer<?>> waiting = new ArrayDeque<>();
     private volatile long waitingBytes;
 
-    /** The calls of the program's code that run on threads of their own, each with its thread once it has begun. */
-    private final Map<CompletableFuture<Void>, Optional<Thread>> calls = new ConcurrentHashMap<>();
+    private final Set<Call> calls = ConcurrentHashMap.newKeySet();
 
     /** The turn that takes the waiting answers; null while there are none. */
     private Turn turn;
@@ -228,17 +226,23 @@ final class CallbackThread {
 
     /** Does the same for a task, from now on until it has run. */
     Runnable awaited(Runnable task) {
-        CompletableFuture<Void> returned = new CompletableFuture<>();
-        calls.put(returned, Optional.empty());
+        Call call = new Call();
+        calls.add(call);
         return () -> {
-            calls.put(returned, Optional.of(Thread.currentThread()));
+            call.thread = Thread.currentThread();
             try {
                 task.run();
             } finally {
-                calls.remove(returned);
-                returned.complete(null);
+                calls.remove(call);
+                call.returned.complete(null);
             }
         };
+    }
+
+    /** A call of the program's code on a thread of its own, which is null until it has begun. */
+    private static final class Call {
+        private final CompletableFuture<Void> returned = new CompletableFuture<>();
+        private volatile Thread thread;
     }
 
     /** Returns whether the program submits requests faster than its callbacks take the answers. */
@@ -256,9 +260,9 @@ final class CallbackThread {
      */
     void awaitCallbacks(Duration limit) {
         Stream<CompletionStage<?>> answers = isCurrentThread() ? Stream.empty() : Stream.of(drained(MOST_HOPS));
-        Stream<CompletableFuture<Void>> subscribers = calls.entrySet().stream()
-                .filter(call -> !call.getValue().equals(Optional.of(Thread.currentThread())))
-                .map(Map.Entry::getKey);
+        Stream<CompletableFuture<Void>> subscribers = calls.stream()
+                .filter(call -> call.thread != Thread.currentThread())
+                .map(call -> call.returned);
         Waits.uninterruptibly(
                 CompletableFuture.allOf(Stream.concat(answers, subscribers)
                         .map(CompletionStage::toCompletableFuture)

@@ -140,7 +140,7 @@ public final class OperatorProgram extends ApiProgram {
         if (others.isEmpty() || random.nextInt(3) == 0) {
             NodeId any = List.copyOf(cluster().ids())
                     .get(random.nextInt(cluster().ids().size()));
-            steps.add(new Change(Kind.values()[random.nextInt(Kind.values().length)], any));
+            steps.add(new Change(List.of(Kind.values()).get(random.nextInt(Kind.values().length)), any));
         } else {
             NodeId newcomer = others.get(random.nextInt(others.size()));
             steps.add(new Change(Kind.ADD, newcomer));
