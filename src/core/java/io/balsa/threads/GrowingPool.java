@@ -9,20 +9,45 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A pool for many actors that seldom block. It has few threads, so that a burst of tasks leaves the processor to the
  * other pools too. While no waiting task can begin it adds threads, so an actor that blocks delays the others only for
- * a moment.
+ * a moment. An actor that {@linkplain BlockingCall#announce announces} it delays no other.
  */
 final class GrowingPool extends SharingPool {
+
+    /** The pool of the current thread, until its task announces that it blocks. */
+    private static final ThreadLocal<GrowingPool> UNANNOUNCED = new ThreadLocal<>();
 
     private final AtomicBoolean watched = new AtomicBoolean();
     private final AtomicLong begun = new AtomicLong();
     private final long checkNanos;
 
-    /** Only the timer uses it. */
+    private final boolean replacesBlocked;
+
+    /** The threads beyond the usual ones, and those that wait for a disk. The monitor guards both. */
     private int added;
+
+    private int blocked;
 
     GrowingPool(int threads, Sharing sharing, ThreadFactory factory, Borrower.Limits limits) {
         super(threads, sharing, factory, limits);
         this.checkNanos = 2 * limits.checkNanos();
+        this.replacesBlocked = sharing == Sharing.KEEPS_TASKS;
+    }
+
+    /** See {@link BlockingCall#announce}. */
+    static void beforeBlocking() {
+        GrowingPool pool = UNANNOUNCED.get();
+        if (pool != null) {
+            UNANNOUNCED.set(null);
+            pool.replaceThread();
+        }
+    }
+
+    private synchronized void replaceThread() {
+        if (++blocked > added) {
+            added++;
+            grow();
+            watch();
+        }
     }
 
     @Override
@@ -34,11 +59,35 @@ final class GrowingPool extends SharingPool {
     @Override
     protected void beforeExecute(Thread thread, Runnable task) {
         begun.incrementAndGet();
+        if (replacesBlocked) {
+            UNANNOUNCED.set(this);
+        }
         super.beforeExecute(thread, task);
     }
 
+    @Override
+    protected void afterExecute(Runnable task, Throwable failure) {
+        try {
+            super.afterExecute(task, failure);
+        } finally {
+            if (replacesBlocked && UNANNOUNCED.get() == null) {
+                unblock();
+            }
+        }
+    }
+
+    private synchronized void unblock() {
+        blocked--;
+    }
+
     private void watchIfFull() {
-        if (!getQueue().isEmpty() && watched.compareAndSet(false, true)) {
+        if (!getQueue().isEmpty()) {
+            watch();
+        }
+    }
+
+    private void watch() {
+        if (watched.compareAndSet(false, true)) {
             checkLater();
         }
     }
@@ -48,11 +97,11 @@ final class GrowingPool extends SharingPool {
         Future<?> unused = Borrower.TIMER.schedule(() -> check(before), checkNanos, TimeUnit.NANOSECONDS);
     }
 
-    private void check(long begunBefore) {
+    private synchronized void check(long begunBefore) {
         if (!getQueue().isEmpty() && begun.get() == begunBefore) {
             added++;
             grow();
-        } else if (added > 0 && getActiveCount() < getCorePoolSize() - 1) {
+        } else if (added > blocked && getActiveCount() < getCorePoolSize() - 1) {
             added--;
             shrink();
         }

@@ -53,8 +53,8 @@ public final class SharingExecutor extends ExecutorServiceConfigurator {
             return () -> new SharingPool(threads, sharing, named, Borrower.Limits.USUAL);
         }
         int few = Math.max(2, Runtime.getRuntime().availableProcessors());
-        return () -> sharing == Sharing.LENDS
-                ? new GrowingPool(few, sharing, named, Borrower.Limits.USUAL)
-                : new SharingPool(sharing, named, Borrower.Limits.USUAL);
+        // Few threads serve many shards without being woken for each.
+        int usual = sharing == Sharing.LENDS ? few : few / 2;
+        return () -> new GrowingPool(usual, sharing, named, Borrower.Limits.USUAL);
     }
 }

@@ -1,7 +1,6 @@
 package io.balsa.threads;
 
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -11,11 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 class SharingPool extends ThreadPoolExecutor {
     private static final ThreadLocal<Borrower> BORROWER = new ThreadLocal<>();
 
-    /** An elastic pool ends a thread that has had no task for so many seconds. */
-    private static final int KEEP_ALIVE = 10;
-
     private final Sharing sharing;
-    private final boolean isElastic;
 
     /** Tasks that wait for a thread of this pool, or run on one. */
     private final AtomicInteger unfinished = new AtomicInteger();
@@ -26,18 +21,6 @@ class SharingPool extends ThreadPoolExecutor {
         super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         this.sharing = sharing;
         this.limits = limits;
-        this.isElastic = false;
-    }
-
-    /**
-     * Creates an elastic pool. It starts a thread whenever all others are busy, so an actor that blocks delays no
-     * other. It has at most as many threads as it has actors.
-     */
-    SharingPool(Sharing sharing, ThreadFactory factory, Borrower.Limits limits) {
-        super(0, Integer.MAX_VALUE, KEEP_ALIVE, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
-        this.sharing = sharing;
-        this.limits = limits;
-        this.isElastic = true;
     }
 
     @Override
@@ -86,9 +69,9 @@ class SharingPool extends ThreadPoolExecutor {
         }
     }
 
-    /** A state machine always runs on the same thread, and an elastic pool grows by itself. */
+    /** A state machine always runs on the same thread. */
     boolean mayGrow() {
-        return !isElastic && sharing != Sharing.RUNS_USER_CODE;
+        return sharing != Sharing.RUNS_USER_CODE;
     }
 
     /** Adds a thread in the place of one that a borrowed task keeps. */

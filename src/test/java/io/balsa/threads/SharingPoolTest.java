@@ -49,7 +49,7 @@ final class SharingPoolTest {
     @Test
     void shardsThatHangHoldUpNoOtherShard() {
         SharingPool servers = new GrowingPool(2, Sharing.LENDS, Thread::new, Borrower.Limits.USUAL);
-        SharingPool journals = new SharingPool(Sharing.KEEPS_TASKS, Thread::new, Borrower.Limits.USUAL);
+        SharingPool journals = new GrowingPool(1, Sharing.KEEPS_TASKS, Thread::new, Borrower.Limits.USUAL);
         pools.addAll(List.of(servers, journals));
         for (int i = 0; i < 10; i++) {
             servers.execute(unstuck::join);
@@ -59,6 +59,25 @@ final class SharingPoolTest {
         servers.execute(() -> journals.execute(this::note));
 
         assertThat(ranOn).succeedsWithin(LONG);
+    }
+
+    @Test
+    void journalsThatWaitForADiskAreReplacedWithoutATimer() {
+        long never = TimeUnit.DAYS.toNanos(1);
+        SharingPool journals = new GrowingPool(1, Sharing.KEEPS_TASKS, Thread::new, new Borrower.Limits(never, never));
+        pools.add(journals);
+        for (int i = 0; i < 10; i++) {
+            journals.execute(() -> {
+                BlockingCall.announce();
+                BlockingCall.announce();
+                unstuck.join();
+            });
+        }
+
+        journals.execute(this::note);
+
+        assertThat(ranOn).succeedsWithin(LONG);
+        assertThat(journals.getCorePoolSize()).isEqualTo(11);
     }
 
     @Test
