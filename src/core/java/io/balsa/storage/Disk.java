@@ -125,6 +125,11 @@ public interface Disk {
         return Optional.empty();
     }
 
+    /** Returns the folder with this name beside the data folder, only to be read; empty when there can be none. */
+    default Optional<Disk> beside(String folder) {
+        return Optional.empty();
+    }
+
     /** Makes the names in a folder durable. {@code ""} is the data folder itself. */
     void forceDir(String dir) throws IOException;
 

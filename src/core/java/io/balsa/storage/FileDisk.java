@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import io.balsa.InternalApi;
 import io.balsa.model.OwnerOnly;
+import io.balsa.threads.BlockingCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -151,7 +152,13 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public Optional<Disk> beside(String other) {
+        return Optional.of(readOnly(folder.resolveSibling(other)));
+    }
+
+    @Override
     public void forceDir(String dir) throws IOException {
+        BlockingCall.announce();
         names.sync(folder.resolve(dir));
     }
 
@@ -385,6 +392,7 @@ public final class FileDisk implements Disk {
 
         @Override
         public void force() throws IOException {
+            BlockingCall.announce();
             try {
                 channel.force(false);
             } catch (IOException e) {

@@ -31,7 +31,7 @@ public final class GuardedDisk implements Disk {
      * afterwards.
      */
     private static final Pattern NEEDED = Pattern.compile(
-            "identity\\.json|ballot|history|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
+            "identity\\.json|ballot|history|redo\\.log|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
 
     private static final List<String> FOLDERS = List.of("", Segment.FOLDER, SnapshotFile.FOLDER, FilePool.FOLDER);
     private static final String LOG = Segment.FOLDER + "/";
@@ -66,6 +66,13 @@ public final class GuardedDisk implements Disk {
     /** Looks at the identity and at this file, and returns whether the folder is lost. */
     boolean isLostFor(String name) {
         return check(StorageIdentity.FILE) || check(name);
+    }
+
+    void checkNewestSegment() {
+        String newest = known.floorKey(AFTER_SEGMENTS);
+        if (newest != null) {
+            check(newest);
+        }
     }
 
     private boolean check(String name) {
@@ -201,6 +208,11 @@ public final class GuardedDisk implements Disk {
     }
 
     @Override
+    public Optional<Disk> beside(String other) {
+        return disk.beside(other);
+    }
+
+    @Override
     public void forceDir(String dir) throws IOException {
         requireFolder(dir);
         disk.forceDir(dir);
@@ -286,10 +298,7 @@ public final class GuardedDisk implements Disk {
         @Override
         public void force() throws IOException {
             file.force();
-            String newest = known.floorKey(AFTER_SEGMENTS);
-            if (newest != null) {
-                check(newest);
-            }
+            checkNewestSegment();
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -50,6 +51,9 @@ final class Segment implements Closeable {
     private final Header header;
     private volatile BatchIndex batchIndex;
     private volatile int end = BODY;
+
+    /** The batches before this position are synced, or were given to the redo log. */
+    private int securedEnd = BODY;
 
     /** The last entry of a segment whose batches have not been found yet; 0 once they have. */
     private volatile long unreadUpTo;
@@ -256,6 +260,33 @@ final class Segment implements Closeable {
 
     void force() throws IOException {
         file.force();
+        securedEnd = end;
+    }
+
+    /** Returns the batches that are neither synced nor were taken before; empty when they are too large. */
+    Optional<SegmentBytes> takeUnsynced(int maxBytes) throws IOException {
+        if (end - securedEnd > maxBytes) {
+            return Optional.empty();
+        }
+        SegmentBytes part = new SegmentBytes(firstIndex(), securedEnd, ByteBuffer.allocate(end - securedEnd));
+        file.readFully(part.bytes().duplicate(), securedEnd);
+        securedEnd = end;
+        return Optional.of(part);
+    }
+
+    /** Writes consecutive batches from the redo log again, and syncs the file. Later batches may be there already. */
+    void restore(List<SegmentBytes> parts) throws IOException {
+        int behind = 0;
+        for (SegmentBytes part : parts) {
+            behind = part.position() + part.bytes().remaining();
+            file.write(part.bytes().duplicate(), part.position());
+        }
+        ByteBuffer next = ByteBuffer.allocate(BatchHeader.SIZE);
+        file.readFully(next, behind);
+        if (!parts.isEmpty() && !BatchHeader.existsAt(next.flip(), 0, place(behind))) {
+            zero(behind, behind + zerosBehind(behind));
+        }
+        file.force();
     }
 
     void rewrite(int from, int to) throws IOException {
@@ -295,6 +326,7 @@ final class Segment implements Closeable {
     void shrink(int position) {
         batchIndex = batchIndex.before(position);
         end = position;
+        securedEnd = Math.min(securedEnd, position);
     }
 
     /** Returns the position of a header at or before the batch that holds the entry. */

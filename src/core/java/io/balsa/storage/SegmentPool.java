@@ -28,7 +28,7 @@ final class SegmentPool {
     private static final int PIECE = 256 << 10;
 
     /** Bytes that stay free for files that a server always needs: term and vote, and a truncation. */
-    private static final long RESERVE = 1 << 20;
+    static final long RESERVE = 1 << 20;
 
     private final Disk disk;
     private final StorageOptions options;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -25,8 +26,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  */
 @InternalApi
 public final class SegmentedLog {
-    private static final int SMALLEST_BUFFER = 64 << 10;
-
     private final Disk disk;
     private final StorageOptions options;
     private final long storageId;
@@ -42,7 +41,7 @@ public final class SegmentedLog {
     private volatile EntryId last;
     private volatile StorageException failure;
     private volatile long keptFrom = Long.MAX_VALUE;
-    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private final WriteBuffer buffer = new WriteBuffer();
     private long epoch;
     private int chain;
     private long syncedThrough;
@@ -143,6 +142,21 @@ public final class SegmentedLog {
         }
     }
 
+    /** Returns the bytes that a {@link RedoLog} must sync in place of {@link #sync}; empty when it cannot. */
+    public Optional<SegmentBytes> takeUnsynced(int maxBytes) {
+        checkWorking();
+        try {
+            return isUnrecorded(tail()) ? Optional.empty() : tail().takeUnsynced(maxBytes);
+        } catch (IOException e) {
+            throw failed("cannot read the log", e);
+        }
+    }
+
+    /** Notes that the redo log has made the entries up to this index durable. */
+    public void countAsSynced(long index) {
+        syncedThrough = Math.max(syncedThrough, index);
+    }
+
     /** Records in {@link LogEnd} how far the log is synced, so that a start notices if it has become shorter. */
     public void recordEnd() {
         checkWorking();
@@ -151,10 +165,13 @@ public final class SegmentedLog {
 
     /** Records the end once for each segment, before any entry of it is acknowledged. */
     private void recordNewSegment() {
-        long first = Segment.holding(syncedThrough, segments).firstIndex();
-        if (first > firstIndex() && first > logEnd.index()) {
+        if (isUnrecorded(Segment.holding(syncedThrough, segments))) {
             recordEnd();
         }
+    }
+
+    private boolean isUnrecorded(Segment segment) {
+        return segment.firstIndex() > firstIndex() && segment.firstIndex() > logEnd.index();
     }
 
     /**
@@ -342,7 +359,7 @@ public final class SegmentedLog {
         Segment tail = tail();
         int size = BatchHeader.SIZE + batch.bytes();
         int zeros = tail.zerosBehind(tail.end() + size);
-        ByteBuffer out = buffer(size + zeros);
+        ByteBuffer out = buffer.cleared(size + zeros);
         int checksum = batch.writeTo(out, tail.place(tail.end()));
         for (Entries block : blocks) {
             block.writeTo(out);
@@ -365,14 +382,6 @@ public final class SegmentedLog {
             partialWriteEnd = 0;
             dirty = true;
         }
-    }
-
-    /** Returns the direct buffer for all writes, which the JDK need not copy. */
-    private ByteBuffer buffer(int bytes) {
-        if (buffer.capacity() < bytes) {
-            buffer = ByteBuffer.allocateDirect(Math.max(SMALLEST_BUFFER, Integer.highestOneBit(bytes - 1) << 1));
-        }
-        return buffer.clear();
     }
 
     /**

@@ -21,7 +21,8 @@ public final class Storage implements AutoCloseable {
     private final String folder;
     private final Disk.Lock lock;
     private final Disk disk;
-    private StorageIdentity identity;
+    private final boolean syncs;
+    private volatile StorageIdentity identity;
     private final HardStateStore hardStateStore;
     private final HistoryStore historyStore;
     private final SegmentedLog log;
@@ -32,6 +33,7 @@ public final class Storage implements AutoCloseable {
     private final Optional<String> damagedSnapshot;
     private final long syncedThrough;
     private final boolean finishedTruncation;
+    private final boolean replayed;
 
     /**
      * An end of the log that was only half written when the server crashed. Recovery has cut it off.
@@ -53,12 +55,14 @@ public final class Storage implements AutoCloseable {
         this.disk = disk;
         this.folder = disk.toString();
         this.lock = lock;
+        this.syncs = options.sync();
         this.fresh = !disk.exists(StorageIdentity.FILE);
         if (fresh) {
             createFiles(disk, options);
         }
         identity = StorageIdentity.read(disk);
         identity.checkBelongsTo(options);
+        replayed = RedoReplay.complete(disk);
         hardStateStore = HardStateStore.reopen(disk);
         historyStore = HistoryStore.open(disk, identity);
         snapshots = new SnapshotStore(disk, options.clusterId(), options.group());
@@ -122,6 +126,26 @@ public final class Storage implements AutoCloseable {
         } catch (IOException full) {
             return false;
         }
+    }
+
+    /** Returns whether a {@link RedoLog} may sync the entries. Any thread may call this. */
+    public boolean allowsRedoLog() {
+        return syncs && identity.allowsRedoLog();
+    }
+
+    /** Records durably that the folder is not complete without a redo log. Nothing may truncate the log meanwhile. */
+    public void mark(RedoMark mark) throws IOException {
+        mark.write(disk, identity.storageId());
+    }
+
+    /** Removes that mark durably. The log must have synced itself. */
+    public void unmark() throws IOException {
+        RedoMark.remove(disk);
+    }
+
+    /** Looks whether the newest segment still has its name, as its own sync does. Any thread may call this. */
+    public void checkNewestSegment() {
+        guard().ifPresent(GuardedDisk::checkNewestSegment);
     }
 
     /** Returns the store for term and vote. */
@@ -227,6 +251,11 @@ public final class Storage implements AutoCloseable {
     /** Returns whether recovery finished a truncation that a crash had interrupted. */
     public boolean finishedTruncation() {
         return finishedTruncation;
+    }
+
+    /** Returns whether recovery completed the log from the node's redo log. */
+    public boolean replayed() {
+        return replayed;
     }
 
     /** Describes the recovered data in one line. */

@@ -73,6 +73,11 @@ public record StorageIdentity(int formatVersion, String clusterId, String group,
         return formatVersion >= version(FormatLevel.SIXTH);
     }
 
+    /** Whether no version that would overlook a {@link RedoMark} can open the folder. */
+    boolean allowsRedoLog() {
+        return formatVersion >= version(FormatLevel.SEVENTH);
+    }
+
     void write(Disk disk) throws IOException {
         disk.replace(FILE, ByteBuffer.wrap(json().getBytes(StandardCharsets.UTF_8)));
     }

@@ -10,6 +10,7 @@
  * history                 {@link io.balsa.storage.HistoryStore}: the log's history, and how far it is committed
  * unwritten-audit.txt     {@code node.UnwrittenAudit}: audit lines that a hanging log had not taken at the last stop
  * log-end                 {@code LogEnd}: an index that the log reaches; an empty log/0…0.old says that it is valid
+ * redo                    {@link io.balsa.storage.RedoMark}: the newest entries of this shard are in the redo log
  * log/NUMBER.log          {@code Segment}: a part of the log; NUMBER is the index of its first entry
  * log/spare               the file of the next segment, prepared ahead of time
  * log/NUMBER.old          the file of a dropped segment, kept to be reused
@@ -37,7 +38,8 @@
  * <p><b>Syncs.</b> Term and vote are synced before the server sends anything that depends on them. Entries are synced
  * once for each group of batches that the {@link io.balsa.journal.Journal} writes, and acknowledged after that. A
  * segment is synced before the next one begins, a truncation is recorded and synced before it removes anything, and a
- * snapshot is synced before it gets its final name.
+ * snapshot is synced before it gets its final name. The shards of a node have most entries synced by one {@link
+ * io.balsa.storage.RedoLog} instead, in a folder beside theirs.
  *
  * <p><b>Invariants</b>, and the class that keeps each:
  *
@@ -47,12 +49,14 @@
  *   <li>Old content of a reused file is never read as part of the log: {@code BatchHeader}.
  *   <li>Damage to entries that are known to be synced is reported, and never cut off: {@code LogRecovery}.
  *   <li>A log that has lost its newest segments is not taken for a shorter one: {@code LogEnd}.
+ *   <li>A folder whose entries are in a redo log is completed from it, or refused: {@link io.balsa.storage.RedoReplay}.
  *   <li>Files that vanish under a running server are noticed: {@link io.balsa.storage.GuardedDisk}.
  *   <li>No entry is missing between the newest snapshot and the log: {@link io.balsa.storage.Storage}.
  * </ul>
  *
  * <p><b>Recovery</b> ({@link io.balsa.storage.Storage#open}) locks the folder, checks that it belongs to this server,
- * and finishes an interrupted truncation. It then reads the log, except old segments that a snapshot with files covers.
+ * replays the redo log, and finishes an interrupted truncation. It then reads the log, except old segments that a
+ * snapshot with files covers.
  * Damage above the index that was known to be synced is a torn tail, which is cut off and reported; damage up to there
  * ends the start with a {@link io.balsa.storage.CorruptionException}. Everything that may exist only in the system's
  * cache is written and synced again. At last the newest intact snapshot is chosen.

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -81,6 +82,11 @@ public final class CopyOnWriteDisk implements Disk {
     public void delete(String name) {
         files.remove(name);
         removed.add(name);
+    }
+
+    @Override
+    public Optional<Disk> beside(String other) {
+        return disk.beside(other);
     }
 
     @Override

@@ -235,6 +235,11 @@ public final class FolderCheck implements AutoCloseable {
         return storage.finishedTruncation();
     }
 
+    /** Returns whether the folder depends on the node's redo log, from which a start would complete it. */
+    public boolean replaysRedoLog() {
+        return storage.replayed();
+    }
+
     /**
      * Reads and decodes all entries.
      *

@@ -91,6 +91,7 @@ public final class LogTools {
             name = "repair",
             description = {
                 "Removes a torn tail from the log of a stopped node, as its next start would, and shows it.",
+                "After a crash, it also completes the log of a shard from the node's redo log.",
                 "It never removes bytes that are known to have been synced: if those are damaged, it exits with 5."
             })
     @Covers(Scope.GROUP)
@@ -106,6 +107,7 @@ public final class LogTools {
                 boolean changed,
                 long lastIndex,
                 boolean truncation,
+                boolean redoLog,
                 Optional<Storage.TornTail> tornTail) {}
 
         @Override
@@ -113,22 +115,28 @@ public final class LogTools {
             Disk disk = data.disk(console);
             Optional<Storage.TornTail> tail;
             boolean truncates;
+            boolean replays;
             long last;
             try (FolderCheck check = FolderCheck.of(disk)) {
                 tail = check.tornTail();
                 truncates = check.finishesTruncation();
+                replays = check.replaysRedoLog();
                 last = check.last().index();
             }
-            boolean needed = tail.isPresent() || truncates;
+            boolean needed = tail.isPresent() || truncates || replays;
             if (needed && !dryRun) {
                 FolderCheck.open(disk).close();
             }
-            Repaired json = new Repaired(disk.toString(), needed && !dryRun, last, truncates, tail);
-            console.print(Answer.of(json, describe(tail, truncates) + "; the log ends at index " + last));
+            Repaired json = new Repaired(disk.toString(), needed && !dryRun, last, truncates, replays, tail);
+            console.print(Answer.of(json, describe(tail, truncates, replays) + "; the log ends at index " + last));
         }
 
-        private String describe(Optional<Storage.TornTail> tail, boolean truncates) {
+        private String describe(Optional<Storage.TornTail> tail, boolean truncates, boolean replays) {
             String auxiliary = dryRun ? "would have " : "";
+            if (replays) {
+                return auxiliary + "completed the log from the redo log"
+                        + tail.map(cut -> ", and " + cut).orElse("");
+            }
             if (tail.isPresent()) {
                 return dryRun ? plannedCut(tail.get()) : tail.get().toString();
             }

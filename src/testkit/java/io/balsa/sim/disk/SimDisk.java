@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -63,6 +64,7 @@ public final class SimDisk implements Disk {
     private final Map<Operation, Integer> counts = new EnumMap<>(Operation.class);
     private final Map<Operation, IOException> failures = new EnumMap<>(Operation.class);
     private final SimFile.Losses losses = new SimFile.Losses();
+    private Function<String, Optional<Disk>> neighbors = name -> Optional.empty();
     private Runnable onForce = () -> {};
     private long crashAt = Long.MAX_VALUE;
     private long failAt = Long.MAX_VALUE;
@@ -202,7 +204,19 @@ public final class SimDisk implements Disk {
         syncedNames.forEach((name, file) ->
                 left.names.put(name, copies.computeIfAbsent(file, original -> new SimFile(original.synced()))));
         left.syncedNames.putAll(left.names);
+        left.neighbors = name -> beside(name).map(other -> ((SimDisk) other).syncedCopy());
         return left;
+    }
+
+    /** Puts it among other folders. A {@link #syncedCopy} sees what is synced in those when it looks. */
+    public SimDisk among(Function<String, Optional<SimDisk>> folders) {
+        neighbors = name -> folders.apply(name).map(Disk.class::cast);
+        return this;
+    }
+
+    @Override
+    public Optional<Disk> beside(String folder) {
+        return neighbors.apply(folder);
     }
 
     /** Adds a file that is completely synced. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -92,6 +93,11 @@ public final class ProcessDisk implements Disk {
     public void link(String from, String to) throws IOException {
         beginOperation();
         disk.link(from, to);
+    }
+
+    @Override
+    public Optional<Disk> beside(String other) {
+        return disk.beside(other);
     }
 
     @Override

@@ -1,0 +1,145 @@
+package io.balsa.storage;
+
+import io.balsa.InternalApi;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Completes the folders of shards after a crash: it writes their records from the {@link RedoLog} into their segments,
+ * syncs those, and removes each {@link RedoMark}. This may be interrupted and repeated at any point.
+ */
+@InternalApi
+public final class RedoReplay {
+    private static final String NEXT_STEP = ". Put it back, or see The redo log in shards-recovery.md";
+
+    private final Disk redo;
+    private final String folder;
+    private final String name;
+    private Optional<Content> content = Optional.empty();
+
+    /** @param blocks those that are needed, the oldest first */
+    private record Content(long id, List<RedoBlock> blocks) {}
+
+    /** @param folder the name of the redo log's folder */
+    public RedoReplay(Disk redo, String folder) {
+        this.redo = redo;
+        this.folder = folder;
+        this.name = "../" + folder + "/" + RedoLog.FILE;
+    }
+
+    /**
+     * Completes a locked folder from the redo log beside it, and returns whether that was needed.
+     *
+     * @throws CorruptionException when the folder needs a redo log that is missing or damaged
+     */
+    static boolean complete(Disk shard) throws IOException {
+        Optional<RedoMark> mark = RedoMark.read(shard);
+        if (mark.isEmpty()) {
+            return false;
+        }
+        String folder = mark.get().folder();
+        Optional<Disk> redo = shard.beside(folder);
+        if (redo.isEmpty() || !redo.get().exists(RedoLog.FILE)) {
+            throw incomplete("../" + folder + "/" + RedoLog.FILE, "is missing");
+        }
+        new RedoReplay(redo.get(), folder).replay(shard, mark.get());
+        return true;
+    }
+
+    /**
+     * Completes a folder if it has a mark of this redo log, whose folder must be locked.
+     *
+     * @throws CorruptionException when it needs the redo log, and that is damaged
+     */
+    public void completeIfMarked(Disk shard) throws IOException {
+        if (!shard.exists(StorageIdentity.FILE) || !redo.exists(RedoLog.FILE)) {
+            return;
+        }
+        Optional<RedoMark> mark =
+                RedoMark.read(shard).filter(found -> found.folder().equals(folder));
+        if (mark.isPresent() && mark.get().logId() == content().id()) {
+            Disk.Lock lock = shard.lock();
+            try (lock) {
+                replay(shard, mark.get());
+            }
+        } else {
+            shard.forceDir(""); // a killed process may have deleted the mark without a sync
+        }
+    }
+
+    /** Deletes the redo log, after all folders are complete. */
+    public void finish() throws IOException {
+        RedoLog.deleteFiles(redo);
+    }
+
+    private void replay(Disk shard, RedoMark mark) throws IOException {
+        if (content().id() != mark.logId()) {
+            throw incomplete(name, "was replaced by that of another start or node");
+        }
+        List<String> segments = Segment.names(shard);
+        if (segments.isEmpty()) {
+            throw new CorruptionException(Segment.name(1), 0, "the log is missing");
+        }
+        List<SegmentBytes> parts = new ArrayList<>();
+        content().blocks().forEach(block -> block.collect(mark.stamp(), parts));
+        // Each older segment was synced before the next one began, and its file may have been reused since.
+        long storageId = StorageIdentity.read(shard).storageId();
+        try (Segment tail = Segment.open(shard, segments.get(segments.size() - 1), storageId)) {
+            parts.removeIf(part -> part.segment() != tail.firstIndex());
+            tail.restore(parts);
+        }
+        RedoMark.remove(shard);
+    }
+
+    private static CorruptionException incomplete(String name, String fate) {
+        return new CorruptionException(
+                RedoMark.FILE,
+                0,
+                "the node was not stopped in an orderly way, so the newest entries of this shard are in " + name
+                        + ", which " + fate + NEXT_STEP);
+    }
+
+    private Content content() throws IOException {
+        if (content.isEmpty()) {
+            content = Optional.of(read());
+        }
+        return content.get();
+    }
+
+    private Content read() throws IOException {
+        try (Disk.File file = redo.open(RedoLog.FILE)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), RedoLog.MAX_BYTES));
+            file.readFully(bytes, 0);
+            ByteBuffer header = RedoLog.FORMAT.unwrap(bytes.slice(0, Math.min(bytes.limit(), RedoLog.HEADER)));
+            long id = header.getLong();
+            int size = header.getInt();
+            if (size != file.size()) {
+                throw new CorruptionException(name, file.size(), "the file should have " + size + " bytes");
+            }
+            return new Content(id, needed(RedoBlock.findAll(bytes, id)));
+        } catch (CorruptionException damage) {
+            throw new CorruptionException(
+                    name, damage.offset(), damage.reason() + "; see The redo log in shards-recovery.md");
+        }
+    }
+
+    /** A block after the newest intact one was never synced. Any other that is missing was, and is damaged. */
+    private List<RedoBlock> needed(List<RedoBlock> blocks) {
+        blocks.sort(Comparator.comparingLong(RedoBlock::sequence));
+        long from = blocks.isEmpty() ? 1 : blocks.get(blocks.size() - 1).neededFrom();
+        blocks.removeIf(block -> block.sequence() < from);
+        for (int i = 0; i < blocks.size(); i++) {
+            if (blocks.get(i).sequence() != from + i) {
+                throw new CorruptionException(
+                        name,
+                        blocks.get(i).position(),
+                        "block " + (from + i) + " before this one was synced, and is damaged");
+            }
+        }
+        return blocks;
+    }
+}
