@@ -103,6 +103,7 @@
  *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also detects corruption
  *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
  *   the disk is full                            journal.Journal, storage.StorageFullException
+ *   the shards of a node share one sync         journal.RedoWriter, storage.RedoLog; after a crash storage.RedoReplay
  *   files of the data folder vanish             storage.GuardedDisk while running, storage.LogEnd at startup
  *   a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
  *   a snapshot is cut into chunks               storage.SnapshotStore#chunk; role.replication.SnapshotSender

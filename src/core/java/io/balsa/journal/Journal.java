@@ -7,7 +7,9 @@ import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.protocol.Local;
 import io.balsa.storage.HistoryStore;
+import io.balsa.storage.RedoMark;
 import io.balsa.storage.SegmentedLog;
+import io.balsa.storage.Storage;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.threads.ActorLog;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -29,7 +33,7 @@ import org.slf4j.Logger;
 
 /**
  * The actor that writes the log. Everything that queued up while it was busy becomes one write, one sync and one {@link
- * Local.Persisted}.
+ * Local.Persisted}. The journal of a shard leaves the last two to the {@link RedoWriter} when it can.
  *
  * <p>Spawn it on {@code raft.journal-dispatcher}, because it blocks on disk operations. The raft actor limits how much
  * it sends. When the disk fails, this actor fails; its parent watches it, and nothing is acknowledged after that. A
@@ -58,6 +62,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     private final Logger logger;
     private final TimerScheduler<Command> timers;
     private final ActorRef<SegmentMaintenance.Command> maintenance;
+    private final Optional<RedoClient> redo;
     private final List<Entries> buffer = new ArrayList<>();
     private long epoch;
 
@@ -114,15 +119,27 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     /** Saves that an entry of the synced log is committed. Entries do not wait for that. Not answered. */
     public record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
 
+    /** The redo log takes this journal's entries once its folder has this mark. */
+    record Admitted(RedoMark mark) implements Command {}
+
     enum Signal implements Command {
         FLUSH,
+        /** The redo log asks the journal to sync its own segment. */
+        SYNC,
+        /** The redo log is lost. */
+        LEAVE,
         SEAL,
         RETRY,
         SPARE_READY,
         SPARE_REFUSED
     }
 
-    private record Setup(SegmentedLog log, ActorRef<? super Local> raft, Duration fullRetry, Stopwatch stopwatch) {}
+    private record Setup(
+            SegmentedLog log,
+            ActorRef<? super Local> raft,
+            Duration fullRetry,
+            Stopwatch stopwatch,
+            Function<ActorRef<Command>, Optional<RedoClient>> redo) {}
 
     private Journal(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
         super(context);
@@ -132,6 +149,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
         this.raft = setup.raft();
         this.fullRetry = setup.fullRetry();
         this.stopwatch = setup.stopwatch();
+        this.redo = setup.redo().apply(context.getSelf());
         this.epoch = log.epoch();
         this.maintenance = context.spawn(SegmentMaintenance.create(log), "spares", DispatcherSelector.blocking());
         context.watch(maintenance);
@@ -145,7 +163,21 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
      */
     public static Behavior<Command> create(
             SegmentedLog log, ActorRef<? super Local> raft, Duration fullRetry, Stopwatch stopwatch) {
-        Setup setup = new Setup(log, raft, fullRetry, stopwatch);
+        return create(new Setup(log, raft, fullRetry, stopwatch, self -> Optional.empty()));
+    }
+
+    /** Returns the journal of a shard, which shares its syncs with the other shards of the node. */
+    public static Behavior<Command> ofShard(
+            Storage storage, SharedSync redo, ActorRef<? super Local> raft, Duration fullRetry, Stopwatch stopwatch) {
+        return create(new Setup(
+                storage.log(),
+                raft,
+                fullRetry,
+                stopwatch,
+                self -> Optional.of(new RedoClient(redo, storage, self, raft, stopwatch))));
+    }
+
+    private static Behavior<Command> create(Setup setup) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Journal(context, timers, setup)));
     }
 
@@ -158,6 +190,9 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
                 .onMessage(Compact.class, this::onCompact)
                 .onMessage(SaveCommitted.class, this::onSaveCommitted)
                 .onMessageEquals(Signal.FLUSH, this::onFlush)
+                .onMessage(Admitted.class, admitted -> withRedo(client -> client.onAdmitted(admitted.mark())))
+                .onMessageEquals(Signal.SYNC, () -> withRedo(RedoClient::syncAlone))
+                .onMessageEquals(Signal.LEAVE, () -> withRedo(RedoClient::leaveIfPossible))
                 .onMessageEquals(Signal.RETRY, this::onRetry)
                 .onMessageEquals(Signal.SEAL, this::onSeal)
                 .onMessageEquals(Signal.SPARE_READY, this::onSpareReady)
@@ -230,6 +265,9 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             return true;
         }
         try {
+            if (redo.isPresent()) {
+                redo.get().leave();
+            }
             if (base.isPresent()) {
                 log.restart(epoch, base.get());
                 base = Optional.empty();
@@ -247,12 +285,12 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     }
 
     private Behavior<Command> onFlush() {
+        redo.ifPresent(RedoClient::collectReceipts);
         boolean ready = applyCut();
         EntryId before = log.last();
         boolean enough = ready && write();
         if (!log.last().equals(before)) {
-            sync(log.last().index() - before.index());
-            raft.tell(new Local.Persisted(epoch, log.last()));
+            persist(log.last().index() - before.index());
             prepareSpare();
             timers.startSingleTimer(Signal.SEAL, PAUSE);
         }
@@ -260,11 +298,21 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
         return this;
     }
 
-    private void sync(long entries) {
+    private void persist(long entries) {
+        Local.Persisted persisted = new Local.Persisted(epoch, log.last());
+        if (redo.isPresent() && redo.get().handOver(persisted, entries)) {
+            return;
+        }
         long begin = stopwatch.now();
-        log.sync();
+        redo.ifPresentOrElse(RedoClient::syncAlone, log::sync);
         long end = stopwatch.now();
         stopwatch.measures().synced(end, end - begin, entries);
+        raft.tell(persisted);
+    }
+
+    private Behavior<Command> withRedo(Consumer<RedoClient> step) {
+        redo.ifPresent(step);
+        return this;
     }
 
     /**
@@ -328,7 +376,11 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     }
 
     private Behavior<Command> onSeal() {
+        redo.ifPresent(RedoClient::collectReceipts);
         log.seal();
+        if (redo.filter(RedoClient::isWaiting).isPresent()) {
+            timers.startSingleTimer(Signal.SEAL, PAUSE);
+        }
         return this;
     }
 
@@ -361,6 +413,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             log.seal();
             log.sync();
             log.recordEnd();
+            redo.ifPresent(RedoClient::close);
         } catch (StorageException e) {
             logger.debug("the rest of the log could not be written", e);
         }

@@ -5,6 +5,8 @@
  * <ul>
  *   <li>{@link io.balsa.journal.Journal} writes and syncs the log. It is the only writer, and handles changes in the
  *       order in which the raft actor sends them.
+ *   <li>{@link io.balsa.journal.RedoWriter} syncs for the journals of all shards of a node. {@code RedoClient} is their
+ *       side of that.
  *   <li>{@code SegmentMaintenance} prepares files for the log and removes old ones.
  *   <li>{@link io.balsa.journal.LogReader} reads entries that are no longer in memory, and chunks of snapshots.
  *   <li>{@link io.balsa.journal.SnapshotReceiver} writes a snapshot that the leader sends.

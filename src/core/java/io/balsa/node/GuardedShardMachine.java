@@ -5,7 +5,9 @@ import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
+import io.balsa.machine.Stored;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.reply.Digests;
 import io.balsa.shard.ShardMachine;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -23,6 +25,13 @@ public record GuardedShardMachine(
     @Override
     public boolean isKeyValues() {
         return guard.all().main() instanceof KeyValueMachine;
+    }
+
+    @Override
+    public boolean isOnlyKeyValuesOnHeap() {
+        return isKeyValues()
+                && described.code().machines().stream().allMatch(Digests.MAIN::equals)
+                && !Stored.anyOnDisk(guard.all(), node.store());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.role;
 
 import io.balsa.InternalApi;
+import io.balsa.journal.SharedSync;
 import io.balsa.role.peer.Presence;
 import io.balsa.role.replica.BarePlacement;
 import io.balsa.role.replica.Placement;
@@ -24,8 +25,14 @@ public record Hosting(String dispatchers, Placement.Factory placement, Optional<
      * @param events takes the shard's events, which subscribers of the event stream would take for those of the main
      *     group
      * @param count of all shards that the node declares
+     * @param applier the section that has the dispatcher of its applier
+     * @param redo syncs the entries of all these shards together
      */
-    public record Shard(Consumer<RaftEvent> events, Presence presence, int count) {}
+    public record Shard(Consumer<RaftEvent> events, Presence presence, int count, SharedSync redo, String applier) {}
+
+    String applierDispatcher() {
+        return shard.map(Shard::applier).orElse(dispatchers) + ".applier-dispatcher";
+    }
 
     boolean isShard() {
         return shard.isPresent();

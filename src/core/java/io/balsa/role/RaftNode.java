@@ -28,6 +28,7 @@ import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import io.balsa.threads.ActorLog;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -135,7 +136,7 @@ public final class RaftNode {
         Stopwatch stopwatch =
                 new Stopwatch(environment.nanos(), environment.view().measures());
         ActorRef<Journal.Command> journal = context.spawn(
-                Journal.create(storage.log(), self.narrow(), settings.storage().fullRetry(), stopwatch),
+                journal(storage, hosting, self, settings.storage().fullRetry(), stopwatch),
                 "journal",
                 DispatcherSelector.fromConfig(hosting.dispatchers() + ".journal-dispatcher"));
         context.watch(journal);
@@ -149,11 +150,18 @@ public final class RaftNode {
                         ApplierMessage.class,
                         Applier.create(applierParts(environment, storage, self, archive, queries))),
                 "applier",
-                DispatcherSelector.fromConfig(hosting.dispatchers() + ".applier-dispatcher"));
+                DispatcherSelector.fromConfig(hosting.applierDispatcher()));
         context.watch(applier);
         context.watch(largeMessageReceiver(context));
         return new Workers(
                 storage, journal, archive.narrow(), applier, writer, archive.narrow(), queries, stopwatch.measures());
+    }
+
+    private static Behavior<Journal.Command> journal(
+            Storage storage, Hosting hosting, ActorRef<RaftMessage> raft, Duration fullRetry, Stopwatch stopwatch) {
+        return hosting.shard()
+                .map(shard -> Journal.ofShard(storage, shard.redo(), raft, fullRetry, stopwatch))
+                .orElseGet(() -> Journal.create(storage.log(), raft, fullRetry, stopwatch));
     }
 
     private static ApplierParts applierParts(

@@ -17,10 +17,17 @@ import java.util.stream.Stream;
 /** The folders of shards beside that of the main group. A folder is renamed before its files are deleted. */
 record FileShardDisks(Settings node) implements ShardDisks {
     private static final String KEPT = ".kept-";
+    private static final String DELETING = ".deleting";
 
     @Override
     public Disk open(String group) {
         return new GuardedDisk(new FileDisk(GroupSettings.folder(node, group)));
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        return new FileDisk(node.dataDir().toAbsolutePath().getParent())
+                .list("").stream().filter(name -> !name.endsWith(DELETING)).toList();
     }
 
     @Override
@@ -73,6 +80,6 @@ record FileShardDisks(Settings node) implements ShardDisks {
     }
 
     private Path renamed(String group) {
-        return GroupSettings.folder(node, "." + group + ".deleting");
+        return GroupSettings.folder(node, "." + group + DELETING);
     }
 }

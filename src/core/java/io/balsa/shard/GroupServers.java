@@ -2,6 +2,8 @@ package io.balsa.shard;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.journal.RedoFolder;
+import io.balsa.journal.SharedSync;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
@@ -62,6 +64,16 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
         return new StoredShards(shards, node.disk(), disks);
     }
 
+    RedoFolder redoFolder() {
+        String name = stored().redoFolder();
+        return new RedoFolder(
+                name, disks.open(name), node.settings().storage().segmentBytes(), node.random()::nextLong);
+    }
+
+    Props dispatcherOfRedoLog() {
+        return DispatcherSelector.fromConfig(dispatchers.apply(stored().redoFolder()) + ".journal-dispatcher");
+    }
+
     Props dispatcherOf(String group) {
         return DispatcherSelector.fromConfig(dispatchers.apply(group) + ".node-dispatcher");
     }
@@ -72,6 +84,7 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
     Behavior<RaftMessage> main(Consumer<Assignment> found, Consumer<ShardMap> listener) {
         return Behaviors.setup(context -> {
             Settings settings = GroupSettings.ofMain(node.settings());
+            stored().replayRedoLog();
             return RaftNode.create(
                     ofMain(settings),
                     hostingOfMain(
@@ -94,7 +107,7 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
     }
 
     /** Returns the server for a folder, with a new state machine. */
-    Behavior<RaftMessage> shard(ShardFolder.Claim claim, LocalShard local) throws IOException {
+    Behavior<RaftMessage> shard(ShardFolder.Claim claim, LocalShard local, SharedSync redo) throws IOException {
         Assignment shard = stored().atConfiguredAddresses(claim.assignment());
         Hosting hosting = new Hosting(
                 dispatchers.apply(shard.group()),
@@ -102,8 +115,15 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
                 Optional.of(new Hosting.Shard(
                         local::hear,
                         local.presence(),
-                        shards.declared().groups().size())));
+                        shards.declared().groups().size(),
+                        redo,
+                        dispatchers.apply(sharesApplier(shard) ? GroupDispatchers.KEY_VALUE_SHARDS : shard.group()))));
         return Behaviors.setup(context -> RaftNode.create(ofShard(shard, claim.founder(), local), hosting));
+    }
+
+    /** Only code that is Balsa's own, and that waits for no disk, may delay the commands of another shard. */
+    private boolean sharesApplier(Assignment shard) {
+        return shards.declared().machines().get(shard.set()).isOnlyKeyValuesOnHeap();
     }
 
     private Settings settingsOf(Assignment shard, boolean founder) {

@@ -12,6 +12,9 @@ public interface ShardDisks {
     /** Returns the folder of a group. It is created when it is first written to. */
     Disk open(String group);
 
+    /** Returns the names of all folders in this place, whatever they hold, except those that are being deleted. */
+    List<String> folders() throws IOException;
+
     /** Deletes the folder of a group. After a crash it is whole or gone. */
     void delete(String group) throws IOException;
 

@@ -2,6 +2,9 @@ package io.balsa.shard;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.journal.RedoFolder;
+import io.balsa.journal.RedoWriter;
+import io.balsa.journal.SharedSync;
 import io.balsa.model.RemovedSet;
 import io.balsa.model.ShardLayout;
 import io.balsa.protocol.AdminRequest;
@@ -14,7 +17,10 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
 import io.balsa.role.RaftNode;
 import io.balsa.role.time.ElectionTimeout;
+import io.balsa.storage.FolderRefusedException;
 import io.balsa.threads.ActorLog;
+import io.balsa.threads.QueuedLogger;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,6 +35,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -38,8 +45,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * The actor {@code /user/raft} of a node with shards. It starts the server of each group, and passes each message to
- * the server that it is meant for. It exchanges the {@link Pulses} for all shards. It never uses a disk, because all
- * groups would wait for that.
+ * the server that it is meant for. It exchanges the {@link Pulses} for all shards. It uses no disk while it runs,
+ * because all groups would wait for that.
  */
 @InternalApi
 public final class ShardHost extends AbstractBehavior<Object> {
@@ -51,6 +58,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
 
     private final GroupServers servers;
     private final ActorRef<RaftMessage> main;
+    private final SharedSync redo;
     private final Set<String> declared;
     private final Map<String, RunningShard> running = new LinkedHashMap<>();
     private final Map<String, ActorRef<ShardSupervisor.Command>> supervisors = new LinkedHashMap<>();
@@ -80,6 +88,10 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 "main",
                 servers.dispatcherOf(servers.node().settings().group()));
         context.watch(main);
+        RedoFolder folder = servers.redoFolder();
+        this.redo = new SharedSync(
+                context.spawn(RedoWriter.create(folder), "redo-log", servers.dispatcherOfRedoLog()), folder);
+        context.watch(redo.writer());
     }
 
     /** Returns the behavior to spawn in place of {@link RaftNode#create}. It fails when a server fails for good. */
@@ -117,6 +129,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .onMessage(ShardSupervisor.Paused.class, this::onPaused)
                 .onMessage(ShardSupervisor.Failed.class, failed -> fail(failed.cause()))
                 .onSignal(ChildFailed.class, failed -> fail(failed.getCause()))
+                .onSignal(PostStop.class, stop -> onStop())
                 .build();
     }
 
@@ -255,6 +268,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
                                     ShardSupervisor.create(
                                             servers,
                                             shard,
+                                            redo,
                                             getContext().getSelf().narrow()),
                                     name,
                                     DispatcherSelector.blocking()));
@@ -299,6 +313,16 @@ public final class ShardHost extends AbstractBehavior<Object> {
                 .toArray(CompletableFuture<?>[]::new);
         Future<?> unused =
                 CompletableFuture.allOf(answers).thenRun(() -> request.replyTo().tell(new Local.Resigned()));
+        return this;
+    }
+
+    /** All servers have stopped by now. */
+    private Behavior<Object> onStop() {
+        try {
+            redo.folder().deleteIfUnused();
+        } catch (IOException | FolderRefusedException failed) {
+            QueuedLogger.of(ShardHost.class).debug("The next start will delete the redo log: {}", failed.toString());
+        }
         return this;
     }
 

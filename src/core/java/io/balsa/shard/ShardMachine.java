@@ -15,6 +15,11 @@ public interface ShardMachine {
 
     boolean isKeyValues();
 
+    /** Returns whether it is the key-value store on the heap, with no state machine of the user beside it. */
+    default boolean isOnlyKeyValuesOnHeap() {
+        return false;
+    }
+
     /**
      * Checks that a folder has run no other state machine, and changes nothing.
      *

@@ -1,5 +1,6 @@
 package io.balsa.shard;
 
+import io.balsa.journal.SharedSync;
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.model.NodeId;
 import io.balsa.model.RemovedSet;
@@ -42,6 +43,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private final TimerScheduler<Command> timers;
     private final GroupServers servers;
     private final String group;
+    private final SharedSync redo;
     private final ActorRef<Report> host;
     private final Logger log;
     private Assignment newest;
@@ -86,20 +88,22 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
             TimerScheduler<Command> timers,
             GroupServers servers,
             Assignment shard,
+            SharedSync redo,
             ActorRef<Report> host) {
         super(context);
         this.timers = timers;
         this.servers = servers;
         this.group = shard.group();
         this.newest = shard;
+        this.redo = redo;
         this.host = host;
         this.log = ActorLog.unlessOff(context.getLog(), context);
     }
 
     /** Returns a supervisor that waits for {@link Step#START}. */
-    static Behavior<Command> create(GroupServers servers, Assignment shard, ActorRef<Report> host) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new ShardSupervisor(context, timers, servers, shard, host)));
+    static Behavior<Command> create(GroupServers servers, Assignment shard, SharedSync redo, ActorRef<Report> host) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new ShardSupervisor(context, timers, servers, shard, redo, host)));
     }
 
     @Override
@@ -126,8 +130,8 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         try {
             ShardFolder.Claim claim = servers.setUp(newest);
             LocalShard local = new LocalShard(servers.shards(), claim.assignment());
-            server =
-                    Optional.of(getContext().spawn(servers.shard(claim, local), "server", servers.dispatcherOf(group)));
+            server = Optional.of(
+                    getContext().spawn(servers.shard(claim, local, redo), "server", servers.dispatcherOf(group)));
             getContext().watch(server.get());
             servers.shards().running().put(group, local);
             host.tell(new Started(group, server.get(), local));

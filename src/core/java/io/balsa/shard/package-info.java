@@ -5,6 +5,7 @@
  * <pre>
  * /user/raft               ShardHost: passes each message to the server of its group
  *   bulk                   receives the large messages of all groups
+ *   redo-log               syncs the entries of all shards together
  *   main                   the server of the main group
  *   shard:accounts-7       ShardSupervisor: creates and deletes the folder, and restarts a failed state machine
  *     server               the server of that shard

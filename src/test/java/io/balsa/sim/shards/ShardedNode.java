@@ -31,6 +31,8 @@ import io.balsa.sim.server.SimServer;
 import io.balsa.sim.server.SimSettings;
 import io.balsa.sim.server.Tuning;
 import io.balsa.storage.Disk;
+import io.balsa.storage.RedoLog;
+import io.balsa.storage.Storage;
 import io.balsa.storage.StorageIdentity;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.ForcedConfiguration;
@@ -54,6 +56,9 @@ import org.apache.pekko.actor.typed.Behavior;
 
 /** A node with one simulated folder for each group. Its process is the production {@link ShardHost}. */
 public final class ShardedNode {
+    /** The folder of the redo log. */
+    public static final String REDO = RedoLog.folderOf(SimEnvironment.GROUP);
+
     private final SimEnvironment environment;
     private Settings settings;
     private final ShardHistories histories;
@@ -255,20 +260,33 @@ public final class ShardedNode {
     /** Kills the process, and deletes the folders of the groups that match. */
     public void lose(Predicate<String> groups) {
         kill();
-        folders.keySet().stream().filter(groups).map(this::server).forEach(GroupChecks.Server::lostFolder);
+        folders.keySet().stream()
+                .filter(groups)
+                .filter(group -> !group.equals(REDO))
+                .map(this::server)
+                .forEach(GroupChecks.Server::lostFolder);
         folders.keySet().removeIf(groups);
     }
 
     /** Copies the folders of the groups that match, and returns what puts that copy in their place. */
     public Runnable snapshotOf(Predicate<String> groups) {
         SortedMap<String, SimDisk> copy = new TreeMap<>(folders);
-        copy.keySet().removeIf(groups.negate());
-        copy.replaceAll((group, folder) -> folder.syncedCopy());
+        copy.keySet().removeIf(groups.negate().or(REDO::equals));
+        copy.replaceAll(this::completeCopy);
         return () -> {
             lose(groups);
             folders.putAll(copy);
             copy.keySet().stream().map(checks).forEach(GroupChecks::turnOff);
         };
+    }
+
+    /** Returns a copy that does not depend on the redo log. */
+    private SimDisk completeCopy(String group, SimDisk folder) {
+        SimDisk copy = folder.syncedCopy();
+        if (copy.exists("redo")) {
+            Storage.open(copy, storageOptions(group)).close();
+        }
+        return copy.among(this::existing);
     }
 
     /** Kills the process, and makes this node the only member of a shard, as {@code recover} does. */
@@ -294,13 +312,18 @@ public final class ShardedNode {
     }
 
     public SimDisk folder(String group) {
-        return folders.computeIfAbsent(group, first -> new SimDisk());
+        return folders.computeIfAbsent(group, first -> new SimDisk().among(this::existing));
+    }
+
+    private Optional<SimDisk> existing(String folder) {
+        return Optional.ofNullable(folders.get(folder));
     }
 
     /** Returns the shards of which this node has files. */
     public List<String> storedShards() {
         return folders.keySet().stream()
                 .filter(group -> !group.equals(settings.group())
+                        && !group.equals(REDO)
                         && !folder(group).names().isEmpty())
                 .toList();
     }
@@ -366,11 +389,22 @@ public final class ShardedNode {
                 environment.runtime().stall(hangs.remove(rpc.sender().group()).toNanos());
             }
             histories.onSent(message);
-            group.ifPresent(raft -> raft.onSend(sent));
+            group.ifPresent(raft -> whenItLeaves(sender, () -> raft.onSend(sent)));
             environment.network().send(sender, sent, arrived -> {
                 group.ifPresent(raft -> raft.onArrival(sent));
                 others.apply(peer).receive(arrived);
             });
+        }
+    }
+
+    /** A message leaves only after the syncs that its task has waited for. */
+    private void whenItLeaves(SimProcess sender, Runnable check) {
+        if (!environment.runtime().isStalled()) {
+            check.run();
+        } else {
+            environment.runtime().after(0, () -> Optional.of(check)
+                    .filter(any -> sender.isUp())
+                    .ifPresent(Runnable::run));
         }
     }
 
@@ -387,6 +421,11 @@ public final class ShardedNode {
             disk.timeSyncs(() -> syncTime.toNanos());
             disk.slowDown();
             return disk;
+        }
+
+        @Override
+        public List<String> folders() {
+            return List.copyOf(folders.keySet());
         }
 
         @Override
