@@ -82,6 +82,7 @@ seeds() {
     longer EffectSeedsTest simulation.seeds=500
     longer DeadlineSeedsTest sim.deadlines=500
     longer ShardSeedsTest sim.shards=500
+    longer RedoSeedsTest sim.redo=5000
     longer SetClientSeedsTest sim.sets=500
     longer IdleSeedsTest sim.idle=1000
     longer ResetSeedsTest sim.resets=1000
@@ -108,6 +109,7 @@ rounds() {
     longer LinearizableIT balsa.linear.rounds=100
     longer MembershipIT balsa.member.rounds=100
     longer ShardGrowthIT balsa.growth.rounds=12
+    longer ShardPowerCutsIT balsa.power-cuts=50
     longer SetStoreIT balsa.set.seeds=100
     longer SetCostIT balsa.set.keys=1000000
     longer TransferIT balsa.transfer.rounds=200

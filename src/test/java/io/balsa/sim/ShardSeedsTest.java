@@ -46,6 +46,8 @@ final class ShardSeedsTest {
     private static final Settings.Snapshots OFTEN =
             new Settings.Snapshots(1024, 1, 1024, 20, 0, 0, 2, 256, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
 
+    private static final Tuning SMALL_FILES = Tuning.LOOSE.withSnapshots(OFTEN);
+
     static LongStream seeds() {
         return LongStream.iterate(Long.getLong("sim.firstShardSeed", 1), seed -> seed + 1)
                 .limit(Long.getLong("sim.shards", 4));
@@ -83,6 +85,13 @@ final class ShardSeedsTest {
         new Run(seed, 6, new ShardSet("accounts", 2, 3)).moveAmongZones();
     }
 
+    /** Segments and the redo log are small, syncs take time, and the power of all nodes fails at once. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void busyShardsLoseNothingWhenAllPowerFails(long seed) {
+        new Run(seed, 4, new ShardSet("accounts", 3, 3), SMALL_FILES).cutAllPower();
+    }
+
     @Test
     void aSeedRepeatsItsRun() {
         assertThat(new Run(4, 1).move()).isEqualTo(new Run(4, 1).move());
@@ -108,10 +117,17 @@ final class ShardSeedsTest {
         }
 
         Run(long seed, int size, ShardSet set) {
+            this(seed, size, set, Tuning.ORDINARY, Tuning.ORDINARY.withSnapshots(OFTEN));
+        }
+
+        Run(long seed, int size, ShardSet set, Tuning only) {
+            this(seed, size, set, only, only);
+        }
+
+        private Run(long seed, int size, ShardSet set, Tuning one, Tuning other) {
             this.set = set;
             random = new SplittableRandom(seed);
-            cluster = new ShardedCluster(
-                    seed, size, set, random.nextBoolean() ? Tuning.ORDINARY : Tuning.ORDINARY.withSnapshots(OFTEN));
+            cluster = new ShardedCluster(seed, size, set, random.nextBoolean() ? one : other);
             operator = new ShardOperator(cluster);
             network = cluster.environment().network();
             network.use(LOSSY);
@@ -148,6 +164,37 @@ final class ShardSeedsTest {
             cluster.awaitServed(set.groups().stream()
                     .filter(group -> lost.get(group).size() <= set.replicas() / 2)
                     .toList());
+        }
+
+        void cutAllPower() {
+            cluster.nodes().forEach(node -> node.delaySyncs(Duration.ofNanos(random.nextInt(3_000_000))));
+            cluster.found();
+            operator.drain(any(cluster.nodes()));
+            long replays =
+                    IntStream.range(0, 4).mapToLong(cut -> cutPowerUnderLoad()).sum();
+            operator.balance();
+            operator.awaitRest();
+            cluster.awaitServed(set.groups());
+            assertThat(replays).as("folders that needed the redo log").isPositive();
+        }
+
+        /** A partition first gives a leader entries that it must truncate. Returns how many folders need a replay. */
+        private long cutPowerUnderLoad() {
+            network.partition(
+                    List.of(any(cluster.nodes()).id()),
+                    cluster.nodes().stream().map(ShardedNode::id).toList());
+            cluster.load(Duration.ofMillis(random.nextInt(100, 900)));
+            network.heal();
+            cluster.load(Duration.ofMillis(random.nextInt(300, 900)));
+            set.groups().forEach(group -> cluster.burst(group, 3));
+            cluster.environment().runtime().runFor(Duration.ofNanos(random.nextInt(20_000_000)));
+            cluster.nodes().forEach(ShardedNode::cutPower);
+            long marked = cluster.nodes().stream()
+                    .flatMap(node -> node.storedShards().stream().map(node::folder))
+                    .filter(folder -> folder.exists("redo"))
+                    .count();
+            cluster.found();
+            return marked;
         }
 
         /** Returns the hash of all messages. */
