@@ -108,7 +108,7 @@ public final class MergedScan {
             if (!first.pairs.isEmpty()) {
                 heads.add(first);
             }
-            boolean isFull = page.size() >= scan.limit() || bytes >= KvQuery.Scan.MAX_BYTES;
+            boolean isFull = page.size() >= scan.limit() || bytes >= KvQuery.Sized.MAX_BYTES;
             if (first.isStarved() || (isFull && !heads.isEmpty())) {
                 return new Listing(page, Optional.of(pair.key()), knowsExpiries);
             }

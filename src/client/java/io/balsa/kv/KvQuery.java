@@ -37,7 +37,7 @@ public sealed interface KvQuery {
         /** Largest number of pairs in a page. */
         public static final int MAX_PAIRS = 1000;
 
-        /** Largest size of a page in bytes, unless a single pair is larger. */
+        /** Largest size of a page in bytes, unless a single pair is larger. {@link Sized} asks for another. */
         public static final int MAX_BYTES = 48 * 1024;
 
         /** Returns the query for the first page, of the largest size. */
@@ -111,6 +111,34 @@ public sealed interface KvQuery {
         public byte[] encode() {
             return scan.writeTo(Kind.SCAN_WITH_EXPIRY.begin())
                     .integer(maxValueBytes)
+                    .end();
+        }
+    }
+
+    /**
+     * Does a {@link Scan} or a {@link ScanWithExpiry} with another size of the page, and is answered like that.
+     *
+     * <p>Known from format level 7 on; {@code MALFORMED} before.
+     *
+     * @param maxBytes largest size of the page, unless a single pair is larger; at most {@link #MAX_BYTES} counts
+     */
+    record Sized(KvQuery scan, int maxBytes) implements KvQuery {
+        /** The size of the largest page in bytes. */
+        public static final int MAX_BYTES = 1024 * 1024;
+
+        /** @throws IllegalArgumentException when the query is not one of the two scans, or the size is negative */
+        public Sized {
+            if (!(scan instanceof Scan || scan instanceof ScanWithExpiry) || maxBytes < 0) {
+                throw new IllegalArgumentException("only a Scan or a ScanWithExpiry has a size, of 0 bytes or more");
+            }
+        }
+
+        @Override
+        public byte[] encode() {
+            ByteWriter out = Kind.SIZED.begin().integer(maxBytes);
+            return (scan instanceof ScanWithExpiry listing
+                            ? listing.scan().writeTo(out.flag(true)).integer(listing.maxValueBytes())
+                            : ((Scan) scan).writeTo(out.flag(false)))
                     .end();
         }
     }
@@ -195,7 +223,8 @@ public sealed interface KvQuery {
         SCAN(17, FormatLevel.FIRST, Scan.class),
         CHANGES(18, FormatLevel.THIRD, Changes.class),
         CHANGES_IN_GENERATION(19, FormatLevel.FOURTH, ChangesInGeneration.class),
-        SCAN_WITH_EXPIRY(20, FormatLevel.FIFTH, ScanWithExpiry.class);
+        SCAN_WITH_EXPIRY(20, FormatLevel.FIFTH, ScanWithExpiry.class),
+        SIZED(21, FormatLevel.SEVENTH, Sized.class);
 
         private static final Kind[] ALL = values();
 
@@ -244,9 +273,15 @@ public sealed interface KvQuery {
             case GET -> new Get(in.rest());
             case SCAN -> readScan(in);
             case SCAN_WITH_EXPIRY -> new ScanWithExpiry(readScan(in), in.count());
+            case SIZED -> readSized(in);
             case CHANGES -> readChanges(in);
             case CHANGES_IN_GENERATION -> new ChangesInGeneration(readChanges(in), in.number());
         };
+    }
+
+    private static Sized readSized(ByteReader<MalformedException> in) throws MalformedException {
+        int maxBytes = in.count();
+        return new Sized(in.flag() ? new ScanWithExpiry(readScan(in), in.count()) : readScan(in), maxBytes);
     }
 
     private static Scan readScan(ByteReader<MalformedException> in) throws MalformedException {

@@ -46,16 +46,21 @@ final class KvQueries {
     }
 
     static boolean readsOnlyTables(KvQuery query) {
-        return query instanceof KvQuery.Get || query instanceof KvQuery.Scan || query instanceof KvQuery.ScanWithExpiry;
+        return query instanceof KvQuery.Get
+                || query instanceof KvQuery.Scan
+                || query instanceof KvQuery.ScanWithExpiry
+                || query instanceof KvQuery.Sized;
     }
 
     /** Returns the encoded reply. */
     byte[] answer(KvQuery query) {
         return switch (KvQuery.Kind.of(query)) {
             case GET -> get(((KvQuery.Get) query).key());
-            case SCAN -> KvReply.ofPage(scan((KvQuery.Scan) query)).encode();
-            case SCAN_WITH_EXPIRY ->
-                KvReply.ofListing(listing((KvQuery.ScanWithExpiry) query)).encode();
+            case SCAN, SCAN_WITH_EXPIRY -> page(query, KvQuery.Scan.MAX_BYTES);
+            case SIZED -> {
+                KvQuery.Sized sized = (KvQuery.Sized) query;
+                yield page(sized.scan(), Math.min(sized.maxBytes(), KvQuery.Sized.MAX_BYTES));
+            }
             case CHANGES -> changes((KvQuery.Changes) query, 0);
             case CHANGES_IN_GENERATION -> {
                 KvQuery.ChangesInGeneration asked = (KvQuery.ChangesInGeneration) query;
@@ -74,8 +79,15 @@ final class KvQueries {
                 .orElse(KvReply.bytes(Status.NOT_FOUND));
     }
 
-    private KvReply.Listing listing(KvQuery.ScanWithExpiry query) {
-        Page page = scan(query.scan(), query.maxValueBytes());
+    private byte[] page(KvQuery scan, int maxBytes) {
+        KvReply reply = scan instanceof KvQuery.ScanWithExpiry query
+                ? KvReply.ofListing(listing(query, maxBytes))
+                : KvReply.ofPage(scan((KvQuery.Scan) scan, KvQuery.ScanWithExpiry.WHOLE, maxBytes));
+        return reply.encode();
+    }
+
+    private KvReply.Listing listing(KvQuery.ScanWithExpiry query, int maxBytes) {
+        Page page = scan(query.scan(), query.maxValueBytes(), maxBytes);
         List<KvReply.Listed> listed = page.pairs().stream()
                 .map(pair -> KvReply.Listed.of(pair, query.maxValueBytes(), Expiries.ttlOf(expiries, pair.key(), now)))
                 .toList();
@@ -83,11 +95,11 @@ final class KvQueries {
     }
 
     private Page scan(KvQuery.Scan scan) {
-        return scan(scan, KvQuery.ScanWithExpiry.WHOLE);
+        return scan(scan, KvQuery.ScanWithExpiry.WHOLE, KvQuery.Scan.MAX_BYTES);
     }
 
     /** Returns whole values, but counts at most {@code maxValueBytes} of each towards the size of the page. */
-    private Page scan(KvQuery.Scan scan, int maxValueBytes) {
+    private Page scan(KvQuery.Scan scan, int maxValueBytes, int maxBytes) {
         int limit = limit(scan.limit());
         List<Pair> page = new ArrayList<>();
         long read = 0;
@@ -100,7 +112,7 @@ final class KvQueries {
             Pair pair = new Pair(entry.key(), entry.value());
             read += pair.bytes();
             cut += Math.max(0, pair.value().length - maxValueBytes);
-            boolean full = page.size() == limit || read - cut > KvQuery.Scan.MAX_BYTES || read > MAX_READ_BYTES;
+            boolean full = page.size() == limit || read - cut > maxBytes || read > MAX_READ_BYTES;
             if (full && !page.isEmpty()) {
                 return new Page(page, Optional.of(page.get(page.size() - 1).key()));
             }

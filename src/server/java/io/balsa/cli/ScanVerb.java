@@ -2,9 +2,11 @@ package io.balsa.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.Applied;
 import io.balsa.cli.bulk.MergedPages;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.coordination.LargePages;
 import io.balsa.coordination.MergedScan;
 import io.balsa.kv.KvReply;
 import io.balsa.model.Scope;
@@ -67,11 +69,13 @@ final class ScanVerb extends Verb {
     /** Returns the pairs of the group or the set that the command line names. */
     static Iterator<KvReply.Listing> pages(ClientMain client, byte[] prefix, Freshness freshness) {
         client.groups().ofPrefix(prefix).get(0).requireKeyValues();
+        LargePages size = LargePages.among(client.groups().ofPrefix(prefix));
         return new MergedPages(
                 client.groups()
-                        .map(group -> scan -> group.query(scan.encode(), freshness)
-                                .thenApply(reply ->
-                                        MergedScan.listingOf(KeyValueVerbs.decoded(KeyValueVerbs.reply(reply)::page)))),
+                        .map(group -> scan -> size.ask(scan, query -> group.query(query, freshness)
+                                        .thenApply(reply -> new Applied(0, reply)))
+                                .thenApply(answer -> MergedScan.listingOf(
+                                        KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::page)))),
                 prefix,
                 client.output());
     }

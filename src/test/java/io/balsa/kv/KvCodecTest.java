@@ -50,6 +50,8 @@ final class KvCodecTest {
             KvQuery.Scan.of(new byte[0]),
             new KvQuery.Scan(KEY, Optional.of(VALUE), 17),
             new KvQuery.ScanWithExpiry(new KvQuery.Scan(KEY, Optional.of(VALUE), 17), 5),
+            new KvQuery.Sized(new KvQuery.Scan(KEY, Optional.of(VALUE), 17), 9),
+            new KvQuery.Sized(new KvQuery.ScanWithExpiry(KvQuery.Scan.of(KEY), 5), 9),
             new KvQuery.Changes(KEY, false, -1, 17),
             new KvQuery.ChangesInGeneration(new KvQuery.Changes(KEY, true, 5, 17), 7),
             new KvQuery.Changes(new byte[0], true, Long.MAX_VALUE, 1));

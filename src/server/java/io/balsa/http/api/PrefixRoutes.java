@@ -6,6 +6,7 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.coordination.LargePages;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
@@ -49,8 +50,8 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
-        return listing(routed)
-                .ask(bytes -> gateway.read(bytes, Consistency.LINEARIZABLE))
+        return LargePages.WHOLE
+                .ask(listing(routed), bytes -> gateway.read(bytes, Consistency.LINEARIZABLE))
                 .thenApply(applied -> page(applied.index(), KvReplies.decoded(KvReplies.answer(applied)::listing)));
     }
 
