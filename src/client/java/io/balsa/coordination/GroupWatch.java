@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Follows the changes in one group for a {@link Watch}. */
@@ -59,6 +60,8 @@ final class GroupWatch {
 
     private boolean hasValues;
 
+    private volatile Optional<ChangeFeeds.Wait> waiting = Optional.empty();
+
     /**
      * A state that is read in parts.
      *
@@ -74,6 +77,11 @@ final class GroupWatch {
         this.range = range;
     }
 
+    /** Frees what the feeds keep for this watch, which has ended. */
+    void stopWaiting() {
+        waiting.ifPresent(ChangeFeeds.Wait::cancel);
+    }
+
     CompletionStage<Applied> readPresent() {
         KvQuery.Scan scan = KvQuery.Scan.of(KeyClient.bytes(range.key()));
         return KeyClient.await(group, rest.isPresent() ? scan.after(rest.get().last()) : query(), Duration.ZERO);
@@ -86,17 +94,32 @@ final class GroupWatch {
 
     void next() {
         if (watch.hasEnded()) {
-
             return;
         }
         // The present state is never taken from a shared query, whose answer could be older than what the listener
         // already knows.
-        CompletionStage<Applied> asked = after == PRESENT ? readPresent() : keys.awaitTogether(group, query(), WAIT);
+        CompletionStage<Applied> asked = after == PRESENT ? readPresent() : awaitChanges();
         asked.whenComplete((answer, failure) -> {
             if (!watch.hasEnded()) {
                 watch.inTurn(() -> onAnswer(answer, failure));
             }
         });
+    }
+
+    /** A prefix has a watch in each shard of a set, so there all watches of this client wait together. */
+    private CompletionStage<Applied> awaitChanges() {
+        if (!range.prefix() || !keys.context().isOfSet()) {
+            return keys.awaitTogether(group, query(), WAIT);
+        }
+        byte[] prefix = KeyClient.bytes(range.key());
+        ChangeFeeds.Wait wait = keys.feedsOf(group).await(prefix, new ChangeFeeds.Place(after, generation));
+        waiting = Optional.of(wait);
+        if (watch.hasEnded()) {
+            stopWaiting();
+        }
+        return wait.ended().thenCompose(known -> known.answer()
+                .<CompletionStage<Applied>>map(CompletableFuture::completedFuture)
+                .orElseGet(() -> keys.awaitTogether(group, known.place().query(prefix, MOST), Duration.ZERO)));
     }
 
     private void onAnswer(Applied answer, Throwable failure) {

@@ -28,6 +28,8 @@ final class KeyClient {
     /** The open queries of {@link #awaitTogether}. */
     private final Map<Asked, CompletionStage<Applied>> together = new ConcurrentHashMap<>();
 
+    private final Map<Context.Group, ChangeFeeds> feeds = new ConcurrentHashMap<>();
+
     private record Asked(Context.Group group, ByteBuffer query) {}
 
     KeyClient(Context context) {
@@ -88,12 +90,17 @@ final class KeyClient {
 
     /** Reads all pairs with a prefix, from all groups that may have some. */
     CompletionStage<Void> scan(byte[] prefix, Consumer<KvReply.Listed> action) {
-        return context.groups()
-                .send(all -> drain(new MergedScan(all.map(KeyClient::pagesOf), KvQuery.Scan.of(prefix)), action));
+        return context.groups().send(all -> {
+            LargePages size = LargePages.among(all.ofPrefix(prefix));
+            return drain(new MergedScan(all.map(group -> pagesOf(group, size)), KvQuery.Scan.of(prefix)), action);
+        });
     }
 
-    private static MergedScan.Pages pagesOf(Context.Group group) {
-        return scan -> ask(group, scan).thenApply(SharedMap::page).thenApply(MergedScan::listingOf);
+    private static MergedScan.Pages pagesOf(Context.Group group, LargePages size) {
+        return scan -> size.ask(scan, query -> group.keys().read(query))
+                .thenApply(KeyClient::checked)
+                .thenApply(SharedMap::page)
+                .thenApply(MergedScan::listingOf);
     }
 
     private static CompletionStage<Void> drain(MergedScan scan, Consumer<KvReply.Listed> action) {
@@ -118,10 +125,20 @@ final class KeyClient {
         Asked open = new Asked(group, ByteBuffer.wrap(query.encode()));
         CompletableFuture<Void> first = new CompletableFuture<>();
         CompletionStage<Applied> answer = together.computeIfAbsent(open, absent -> first.thenCompose(
-                        go -> query.ask(asked -> group.keys().follow(asked, wait)))
+                        go -> wait.isZero() ? await(group, query, wait) : follow(group, query, wait))
                 .whenComplete((applied, failure) -> together.remove(open)));
         first.complete(null); // only now, because an answer at once must find its entry in the map
         return answer;
+    }
+
+    private static CompletionStage<Applied> follow(
+            Context.Group group, KvQuery.ChangesInGeneration query, Duration wait) {
+        return query.ask(asked -> group.keys().follow(asked, wait));
+    }
+
+    ChangeFeeds feedsOf(Context.Group shard) {
+        return feeds.computeIfAbsent(
+                shard, first -> new ChangeFeeds((query, wait) -> follow(shard, query, wait), context.timers()));
     }
 
     /**

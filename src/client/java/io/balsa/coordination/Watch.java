@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -170,6 +171,8 @@ public final class Watch implements AutoCloseable {
                                 .map(group -> new GroupWatch(this, keys, group, range))))
                 .thenApply(all -> {
                     groupsWithoutValues.set(all.count());
+                    Future<?> unused =
+                            stopped.whenComplete((done, failure) -> all.all().forEach(GroupWatch::stopWaiting));
                     return all;
                 });
     }

@@ -8,7 +8,6 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.show.ChangeLine;
 import io.balsa.show.machine.SetChanges;
-import io.balsa.show.machine.ShardWaits;
 import java.util.Optional;
 
 /** Does {@code watch} for a prefix in all shards of a set. A line after each batch has the position to go on from. */
@@ -20,7 +19,7 @@ final class SetWatch {
     SetWatch(ClientMain client, byte[] prefix) {
         this.client = client;
         this.prefix = prefix.clone();
-        this.changes = new SetChanges(client.groups().map(shard -> shard::await), new ShardWaits(), prefix);
+        this.changes = new SetChanges(client.groups().map(shard -> new SetChanges.Shard(shard::await)), prefix);
     }
 
     void run(Optional<String> saved) {
@@ -34,7 +33,7 @@ final class SetWatch {
 
     /** Each of these methods returns the position after what it has printed. */
     private String showChanges(String after) {
-        SetChanges.Page page = await(changes.after(after, KvQuery.Scan.MAX_PAIRS, WatchVerb.WAIT));
+        SetChanges.Page page = await(changes.poll(after, KvQuery.Scan.MAX_PAIRS).next(WatchVerb.WAIT));
         if (page.gap()) {
             client.print(ChangeLine.gap(0));
             return showValues();

@@ -2,6 +2,7 @@ package io.balsa.http.api;
 
 import io.balsa.Consistency;
 import io.balsa.client.PerShard;
+import io.balsa.coordination.LargePages;
 import io.balsa.coordination.MergedScan;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
@@ -12,12 +13,15 @@ import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.kv.KvQuery;
 import io.balsa.model.Scope;
 import io.balsa.show.machine.SetChanges;
-import io.balsa.show.machine.ShardWaits;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Does for a set what {@link PrefixRoutes} does for a group. Its {@code index} is a position of {@link SetChanges}. */
-record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, ShardWaits waits) {
+record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, PerShard<SetChanges.Shard> changes) {
+    SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting) {
+        this(shards, waiting, shards.map(shard -> new SetChanges.Shard(shard::awaitKeys)));
+    }
+
     Route route() {
         return Route.get(Scope.SET, PrefixRoutes.PATH, routed -> routed.query("after")
                         .map(position -> changes(routed, position))
@@ -35,10 +39,11 @@ record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, ShardW
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
         WaitingRequests.after(routed); // refuses a wait
         KvQuery.ScanWithExpiry query = PrefixRoutes.listing(routed);
+        LargePages size = LargePages.among(shards.ofPrefix(query.scan().prefix()));
         MergedScan scan = new MergedScan(
-                shards.map(shard -> part -> shard.read(
-                                new KvQuery.ScanWithExpiry(part, query.maxValueBytes()).encode(),
-                                Consistency.LINEARIZABLE)
+                shards.map(shard -> part -> size.ask(
+                                new KvQuery.ScanWithExpiry(part, query.maxValueBytes()),
+                                asked -> shard.read(asked, Consistency.LINEARIZABLE))
                         .thenApply(applied -> KvReplies.decoded(KvReplies.answer(applied)::listing))),
                 query.scan());
         return changesOf(routed).position().thenCompose(position -> scan.next()
@@ -47,11 +52,12 @@ record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, ShardW
 
     private CompletionStage<HttpResponse> changes(RoutedRequest routed, String position) {
         PrefixRoutes.refuseOptionsOfLists(routed);
-        SetChanges changes = changesOf(routed);
         int most = Math.min(PrefixRoutes.limit(routed), KvQuery.Scan.MAX_PAIRS);
-        return waiting.handle(
-                        routed,
-                        limit -> limit.until(SetChanges.Page::isNews, wait -> changes.after(position, most, wait)))
+        return waiting.handle(routed, limit -> {
+                    SetChanges.Poll poll = changesOf(routed).poll(position, most);
+                    boolean mayWait = !WaitingRequests.wait(routed).isZero();
+                    return limit.until(SetChanges.Page::isNews, wait -> mayWait ? poll.next(wait) : poll.now());
+                })
                 .thenApply(page -> {
                     if (page.gap()) {
                         throw HttpProblem.of(
@@ -63,6 +69,6 @@ record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, ShardW
     }
 
     private SetChanges changesOf(RoutedRequest routed) {
-        return new SetChanges(shards.map(shard -> shard::awaitKeys), waits, PrefixRoutes.prefix(routed));
+        return new SetChanges(changes, PrefixRoutes.prefix(routed));
     }
 }

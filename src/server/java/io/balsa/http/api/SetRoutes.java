@@ -40,7 +40,7 @@ public record SetRoutes(
     }
 
     public List<Route> routes() {
-        Route keys = new SetPrefixRoutes(shards, waiting, new ShardWaits()).route();
+        Route keys = new SetPrefixRoutes(shards, waiting).route();
         return Stream.of(
                         IntStream.range(0, ofShards.get(0).size())
                                 .mapToObj(this::routed)

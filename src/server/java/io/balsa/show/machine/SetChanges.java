@@ -3,6 +3,9 @@ package io.balsa.show.machine;
 import io.balsa.Applied;
 import io.balsa.InternalApi;
 import io.balsa.client.PerShard;
+import io.balsa.client.Timers;
+import io.balsa.coordination.ChangeFeeds;
+import io.balsa.coordination.ChangeFeeds.Place;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
@@ -10,7 +13,6 @@ import io.balsa.kv.MalformedException;
 import io.balsa.show.machine.MachineRefusal.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,8 +31,7 @@ import java.util.stream.Stream;
 public final class SetChanges {
     private static final Pattern PLACE = Pattern.compile("([0-9]{1,18})(?:@([0-9]{1,18}))?");
 
-    private final PerShard<Queries> shards;
-    private final ShardWaits waits;
+    private final PerShard<Shard> shards;
     private final byte[] prefix;
 
     /** Sends a query to the store of one shard, which may wait so long for a change. */
@@ -50,66 +51,106 @@ public final class SetChanges {
         }
     }
 
-    private record Place(long index, long generation) {
-        Place(KvReply.Changes page) {
-            this(page.next(), page.generation());
-        }
+    /** The store of one shard. All watchers of a process should use the same object, so that they wait together. */
+    public static final class Shard {
+        private final Queries queries;
+        private final ChangeFeeds feeds;
 
-        @Override
-        public String toString() {
-            return index + (generation == 0 ? "" : "@" + generation);
+        public Shard(Queries queries) {
+            this.queries = queries;
+            this.feeds = new ChangeFeeds((query, wait) -> queries.await(query.encode(), wait), Timers.OF_PROCESS);
         }
     }
 
-    public SetChanges(PerShard<Queries> shards, ShardWaits waits, byte[] prefix) {
+    public SetChanges(PerShard<Shard> shards, byte[] prefix) {
         this.shards = shards.ofPrefix(prefix);
-        this.waits = waits;
         this.prefix = prefix.clone();
     }
 
     /** Returns the position after all changes so far. */
     public CompletionStage<String> position() {
         Place present = new Place(-1, KvQuery.ChangesInGeneration.ANY);
-        return shards.askAll(shard -> ask(shard, present, 1, Duration.ZERO).thenApply(Place::new))
+        return shards.askAll(shard -> ask(shard, present, 1).thenApply(Place::new))
                 .thenApply(SetChanges::text);
     }
 
     /**
-     * Returns about so many changes, as soon as there are any. It may return none before the wait is over.
+     * Begins a request for about so many changes after a position.
      *
      * @throws MachineRefusal when the text is not a position of these shards
      */
-    public CompletionStage<Page> after(String position, int limit, Duration wait) {
-        return read(parse(position), limit).thenCompose(page -> {
-            List<Place> places = parse(page.position());
-            return page.isNews() || wait.isZero()
-                    ? CompletableFuture.completedFuture(page)
-                    : waits.any(
-                                    HexFormat.of().formatHex(prefix),
-                                    places.stream().map(Place::index).toList(),
-                                    wait,
-                                    shard -> ask(shards.get(shard), places.get(shard), 1, wait))
-                            .thenCompose(news -> read(places, limit));
-        });
+    public Poll poll(String position, int limit) {
+        return new Poll(parse(position), limit);
     }
 
-    private CompletionStage<Page> read(List<Place> after, int limit) {
-        return shards.askEach((number, shard) -> ask(shard, after.get(number), limit, Duration.ZERO))
-                .thenApply(pages -> {
-                    if (pages.stream().anyMatch(KvReply.Changes::gap)) {
-                        return new Page(List.of(), text(after), true);
-                    }
-                    List<Place> next = new ArrayList<>(after);
-                    List<KvReply.Change> changes = new ArrayList<>();
-                    for (int shard : fairly(pages.size())) {
-                        if (changes.isEmpty()
-                                || changes.size() + pages.get(shard).changes().size() <= limit) {
-                            changes.addAll(pages.get(shard).changes());
-                            next.set(shard, new Place(pages.get(shard)));
-                        }
-                    }
-                    return new Page(changes, text(next), false);
-                });
+    /** One request, which may ask several times until there is news. */
+    public final class Poll {
+        private final int limit;
+
+        /** The prefix has not changed between the position of the request and these places. */
+        private volatile List<Place> quietUntil;
+
+        private Poll(List<Place> after, int limit) {
+            this.quietUntil = after;
+            this.limit = limit;
+        }
+
+        /** Asks every shard, so the page lacks no change that was committed before this call. */
+        public CompletionStage<Page> now() {
+            List<Place> after = quietUntil;
+            return shards.askEach((number, shard) -> ask(shard, after.get(number), limit))
+                    .thenApply(pages -> merge(after, pages));
+        }
+
+        /** Returns changes as soon as there are any. It may return none before the wait is over. */
+        public CompletionStage<Page> next(Duration wait) {
+            return read(quietUntil)
+                    .thenCompose(page -> page.isNews() || wait.isZero()
+                            ? CompletableFuture.completedFuture(page)
+                            : awaitAny(quietUntil, wait).thenCompose(this::read));
+        }
+
+        private CompletionStage<List<Place>> awaitAny(List<Place> after, Duration wait) {
+            List<ChangeFeeds.Wait> waits = shards.map((number, shard) -> shard.feeds.await(prefix, after.get(number)))
+                    .all();
+            CompletableFuture<Boolean> any = new CompletableFuture<>();
+            waits.forEach(one -> one.ended().thenRun(() -> any.complete(true)));
+            return Timers.OF_PROCESS.completeAfter(any, false, wait).thenApply(ended -> waits.stream()
+                    .map(ChangeFeeds.Wait::cancel)
+                    .toList());
+        }
+
+        /** Asks only the shards whose feeds do not know that the prefix is unchanged. */
+        private CompletionStage<Page> read(List<Place> after) {
+            return shards.askEach((number, shard) -> {
+                        ChangeFeeds.Known known = shard.feeds.known(prefix, after.get(number));
+                        Place place = known.place();
+                        return known.isQuiet()
+                                ? CompletableFuture.completedFuture(
+                                        new KvReply.Changes(List.of(), place.index(), false, false, place.generation()))
+                                : ask(shard, place, limit);
+                    })
+                    .thenApply(pages -> merge(after, pages));
+        }
+
+        private Page merge(List<Place> after, List<KvReply.Changes> pages) {
+            if (pages.stream().anyMatch(KvReply.Changes::gap)) {
+                return new Page(List.of(), text(after), true);
+            }
+            List<Place> next = new ArrayList<>(after);
+            List<KvReply.Change> changes = new ArrayList<>();
+            for (int shard : fairly(pages.size())) {
+                if (changes.isEmpty()
+                        || changes.size() + pages.get(shard).changes().size() <= limit) {
+                    changes.addAll(pages.get(shard).changes());
+                    next.set(shard, new Place(pages.get(shard)));
+                }
+            }
+            if (changes.isEmpty()) {
+                quietUntil = next;
+            }
+            return new Page(changes, text(next), false);
+        }
     }
 
     /** Returns the numbers of the shards from a random one on, so that a busy shard cannot keep the others out. */
@@ -118,10 +159,10 @@ public final class SetChanges {
         return IntStream.range(first, first + count).map(shard -> shard % count).toArray();
     }
 
-    private CompletionStage<KvReply.Changes> ask(Queries shard, Place after, int limit, Duration wait) {
-        KvQuery query = new KvQuery.ChangesInGeneration(
-                new KvQuery.Changes(prefix, true, after.index(), limit), after.generation());
-        return shard.await(query.encode(), wait).thenApply(SetChanges::decode);
+    private CompletionStage<KvReply.Changes> ask(Shard shard, Place after, int limit) {
+        return shard.queries
+                .await(after.query(prefix, limit).encode(), Duration.ZERO)
+                .thenApply(SetChanges::decode);
     }
 
     private static KvReply.Changes decode(Applied answer) {
@@ -148,6 +189,8 @@ public final class SetChanges {
     }
 
     private static String text(List<Place> places) {
-        return places.stream().map(Place::toString).collect(Collectors.joining(","));
+        return places.stream()
+                .map(place -> place.index() + (place.generation() == 0 ? "" : "@" + place.generation()))
+                .collect(Collectors.joining(","));
     }
 }
