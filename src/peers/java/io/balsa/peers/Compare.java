@@ -4,6 +4,7 @@ import io.balsa.peers.library.LibrarySuites;
 import io.balsa.peers.run.Child;
 import io.balsa.peers.run.Plan;
 import io.balsa.peers.run.Suite;
+import io.balsa.peers.server.DataSuite;
 import io.balsa.peers.server.LargeJournal;
 import io.balsa.peers.server.PersistenceSuite;
 import io.balsa.peers.server.ServerSuites;
@@ -50,6 +51,7 @@ public final class Compare implements Callable<Integer> {
         System.out.println(plan.describe());
         new LibrarySuites(plan).run();
         new ServerSuites(plan).run();
+        new DataSuite(plan).run();
         new StartSuite(plan).run();
         if (plan.gigabytes().isPresent()) {
             new LargeJournal(plan).run(plan.gigabytes().get());

@@ -25,6 +25,7 @@ import picocli.CommandLine.Command;
             Starts.class,
             LargeStates.class,
             ShardGrowth.class,
+            BusyShards.class,
             ShardFaults.class,
             IdleShards.class
         },

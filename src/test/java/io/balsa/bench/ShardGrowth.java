@@ -39,8 +39,8 @@ final class ShardGrowth implements Callable<Integer> {
             names = "--in-flight",
             paramLabel = "K",
             split = ",",
-            description = "Commands in flight in a whole cluster, for one or more loads; default: 1152.")
-    private List<Integer> loads = List.of(1152);
+            description = "Commands in flight in a whole cluster, for one or more loads; default: 1152,3456.")
+    private List<Integer> loads = List.of(1152, 3456);
 
     @Option(names = "--millicores", paramLabel = "M", description = "The limit of each node; default: 150.")
     private int millicores = 150;

@@ -70,7 +70,12 @@ final class ShardedLoad {
 
     /** Starts nodes with {@code bin/node.sh}, which uses the class archive if there is one. */
     static ShardedLoad standalone(int nodes, int shards, String flags) throws IOException, LocalFailure {
-        return new ShardedLoad(nodes, shards, NodeCommandLine.script(home(), HEAP + flags));
+        return standalone(home(), nodes, shards, flags);
+    }
+
+    /** Does the same with another distribution. */
+    static ShardedLoad standalone(Path home, int nodes, int shards, String flags) throws IOException, LocalFailure {
+        return new ShardedLoad(nodes, shards, NodeCommandLine.script(home, HEAP + flags));
     }
 
     private static Path home() {

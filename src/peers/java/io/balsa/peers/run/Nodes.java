@@ -91,11 +91,15 @@ public abstract class Nodes {
                 + first.join(" ", place -> Long.toString(at(place).handle().pid())));
     }
 
-    /** Ends the processes and removes their data. */
-    public final void remove() throws IOException, InterruptedException {
+    public final void kill() throws InterruptedException {
         for (Child child : running.values()) {
             child.kill();
         }
+    }
+
+    /** Ends the processes and removes their data. */
+    public final void remove() throws IOException, InterruptedException {
+        kill();
         new Child("rm", new ProcessBuilder("rm", "-r", first.clusterFolder().toString())).awaitSuccess();
     }
 }

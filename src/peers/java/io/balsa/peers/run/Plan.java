@@ -24,6 +24,7 @@ public final class Plan {
             paramLabel = "SUITE",
             description = {
                 "Any of ${COMPLETION-CANDIDATES}; default: library.",
+                "data compares reads, scans and large values.",
                 "persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL."
             })
     private List<Suite> suites = List.of(Suite.LIBRARY);

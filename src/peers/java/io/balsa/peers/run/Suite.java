@@ -12,6 +12,8 @@ public enum Suite {
     IDLE("etcd zookeeper"),
     WATCH("etcd zookeeper"),
     FAILOVER("etcd"),
+    DATA("etcd"),
+    RESTART("etcd"),
     START(""),
     PERSISTENCE("jdbc");
 

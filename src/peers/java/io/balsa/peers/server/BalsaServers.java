@@ -8,6 +8,8 @@ import io.balsa.peers.run.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /** Nodes of {@code bin/node.sh}, and the client without Pekko. */
 final class BalsaServers extends HttpServers {
@@ -60,6 +62,29 @@ final class BalsaServers extends HttpServers {
     @Override
     Servers.Client connect(Place place) {
         return new BalsaClient(Coordination.of(Connection.open(url(place))));
+    }
+
+    @Override
+    Store store(Place place) {
+        return new BalsaStore(Coordination.of(Connection.open(url(place))));
+    }
+
+    private record BalsaStore(Coordination coordination) implements Store {
+        @Override
+        public CompletionStage<?> put(String map, int key, String value) {
+            return coordination.map(map).putAsync("k" + key, value);
+        }
+
+        @Override
+        public CompletionStage<Integer> get(String map, int key) {
+            return coordination.map(map).getAsync("k" + key).thenApply(value -> value.orElseThrow()
+                    .length());
+        }
+
+        @Override
+        public CompletionStage<Integer> scan(String map) {
+            return coordination.map(map).entriesAsync().thenApply(Map::size);
+        }
     }
 
     private record BalsaClient(Coordination coordination) implements Servers.Client {

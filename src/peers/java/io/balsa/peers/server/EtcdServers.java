@@ -4,15 +4,19 @@ import io.balsa.peers.run.Child;
 import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Subject;
 import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The etcd on the path, with Balsa's timeouts. Its client is jetcd, and HTTP goes through its JSON gateway. */
 final class EtcdServers extends HttpServers {
@@ -39,6 +43,7 @@ final class EtcdServers extends HttpServers {
                 "--initial-cluster=" + place.join(",", peer -> peer.id() + "=http://" + peer.address()),
                 "--heartbeat-interval=" + Place.HEARTBEAT,
                 "--election-timeout=" + Place.ELECTION_TIMEOUT,
+                "--quota-backend-bytes=" + (8L << 30), // it keeps each version of a large value
                 "--logger=zap",
                 "--log-level=error");
     }
@@ -62,13 +67,22 @@ final class EtcdServers extends HttpServers {
     }
 
     @Override
-    Servers.Client connect(Place place) throws Exception {
-        io.etcd.jetcd.Client etcd = io.etcd.jetcd.Client.builder()
+    Store store(Place place) {
+        return new EtcdStore(open(place).getKVClient());
+    }
+
+    private io.etcd.jetcd.Client open(Place place) {
+        return io.etcd.jetcd.Client.builder()
                 .endpoints(url(place))
                 .keepaliveWithoutCalls(false)
                 .useVertx()
                 .vertx(vertx)
                 .build();
+    }
+
+    @Override
+    Servers.Client connect(Place place) throws Exception {
+        io.etcd.jetcd.Client etcd = open(place);
         return new EtcdClient(
                 etcd,
                 await(etcd.getLeaseClient().grant(Duration.ofDays(1).toSeconds()))
@@ -77,6 +91,36 @@ final class EtcdServers extends HttpServers {
 
     private static <T> T await(Future<T> answer) throws Exception {
         return answer.get(Child.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** It makes text of what it reads, as Balsa's client does. */
+    private record EtcdStore(KV etcd) implements Store {
+        @Override
+        public CompletionStage<?> put(String map, int key, String value) {
+            return etcd.put(bytes(map + "/k" + key), bytes(value));
+        }
+
+        @Override
+        public CompletionStage<Integer> get(String map, int key) {
+            return etcd.get(bytes(map + "/k" + key))
+                    .thenApply(answer -> text(answer.getKvs().get(0).getValue()).length());
+        }
+
+        @Override
+        public CompletionStage<Integer> scan(String map) {
+            return etcd.get(bytes(map + "/"), GetOption.builder().isPrefix(true).build())
+                    .thenApply(answer -> answer.getKvs().stream()
+                            .collect(Collectors.toMap(pair -> text(pair.getKey()), pair -> text(pair.getValue())))
+                            .size());
+        }
+
+        private static ByteSequence bytes(String text) {
+            return ByteSequence.from(text, StandardCharsets.UTF_8);
+        }
+
+        private static String text(ByteSequence bytes) {
+            return bytes.toString(StandardCharsets.UTF_8);
+        }
     }
 
     private record EtcdClient(io.etcd.jetcd.Client etcd, long lease) implements Servers.Client {

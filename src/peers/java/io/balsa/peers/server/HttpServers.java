@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +46,18 @@ abstract class HttpServers extends Servers {
 
     record Request(String method, String path, String body) {}
 
+    /** The Java client of the key-value store. A read returns the length of its value, and a scan the count. */
+    interface Store {
+        CompletionStage<?> put(String map, int key, String value);
+
+        CompletionStage<Integer> get(String map, int key);
+
+        CompletionStage<Integer> scan(String map);
+    }
+
     abstract Request put(String key);
+
+    abstract Store store(Place place);
 
     static String url(Place place) {
         return "http://" + place.clientAddress();
