@@ -22,6 +22,11 @@ public final class CheckQuorum {
      */
     private double askedInVain;
 
+    /** For how long it has sent heartbeats without a pause, in the same unit. */
+    private double askedSteadily;
+
+    private long lastQuorumHeard = Long.MIN_VALUE;
+
     public CheckQuorum(Clock clock) {
         this.clock = clock;
         this.lastHeartbeat = clock.now();
@@ -40,7 +45,11 @@ public final class CheckQuorum {
         double sinceHeartbeat =
                 (double) Math.min(now - lastHeartbeat, timeout.min().toNanos() / 3) / unit;
         double silence = ((double) now - (double) quorumHeard) / unit;
-        askedInVain = quorumHeard >= lastHeartbeat ? 0 : Math.min(askedInVain + sinceHeartbeat, silence);
+        askedSteadily = now - lastHeartbeat > timeout.min().toNanos() / 3 ? 0 : askedSteadily + sinceHeartbeat;
+        // The moment goes back when a change of members makes a follower count that has long been asked in vain.
+        double asked = Math.max(askedInVain + sinceHeartbeat, quorumHeard < lastQuorumHeard ? askedSteadily : 0);
+        askedInVain = quorumHeard >= lastHeartbeat ? 0 : Math.min(asked, silence);
+        lastQuorumHeard = quorumHeard;
         lastHeartbeat = now;
         return askedInVain >= 0.5
                 && !clock.isWithin(timeout.max().minus(clock.timing().heartbeat()), quorumHeard);

@@ -48,6 +48,17 @@ final class CheckQuorumTest {
         assertThat(timeUntilLost(100)).isBetween(Duration.ofMillis(300), Duration.ofMillis(500));
     }
 
+    /** A change of members makes a follower count that the heartbeats have not reached for a whole timeout. */
+    @Test
+    void aSilentFollowerThatBecomesNecessaryGetsNoSecondTimeout() {
+        while (now < TIMEOUT.toNanos()) {
+            now += Duration.ofMillis(100).toNanos();
+            assertThat(check.isLost(now)).isFalse();
+        }
+
+        assertThat(timeUntilLost(100)).isEqualTo(Duration.ofMillis(100));
+    }
+
     private Duration timeUntilLost(int intervalMillis) {
         long begin = now;
         do {
