@@ -126,7 +126,8 @@ final class Follower extends Role {
 
     @Override
     long delay() {
-        return leader.map(known -> Math.max(
+        return leader.filter(known -> !node.peers().isOverdue(known))
+                .map(known -> Math.max(
                         node.peers().majorityDelayOf(known), node.peers().delayTo(known)))
                 .orElseGet(super::delay);
     }

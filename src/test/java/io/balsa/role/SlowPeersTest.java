@@ -72,6 +72,16 @@ final class SlowPeersTest {
         assertThat(timeUntil(PreCandidate.NAME)).isBetween(3_000, 3_700);
     }
 
+    /** The leader cannot take back what it has said. The other follower is quick, so the two need not wait for 9 s. */
+    @Test
+    void aVerySlowLeaderThatFallsSilentIsNotWaitedForLongerThanItsDelayExplains() {
+        heartbeat();
+        announce(3_000);
+        server.silence(N2);
+
+        assertThat(timeUntil(PreCandidate.NAME)).isBetween(3_600, 4_600);
+    }
+
     /** The other process may also be a mistake beside the real leader, so the leader's delay is still allowed for. */
     @Test
     void aFollowerWaitsLessForASlowLeaderWhoseNameComesWithAnotherFolder() {

@@ -40,6 +40,12 @@ final class KeptSeedsTest {
         assertThat(Seeds.run(RunPlan.of(1453, FaultProfile.ALL)).hash()).isNotZero();
     }
 
+    /** A leader whose links were clogged dies unnoticed. The delay that it has announced must not stay in force. */
+    @Test
+    void aSlowLeaderThatDiesIsNotWaitedFor() {
+        assertThat(Seeds.run(RunPlan.of(506, FaultProfile.LOCKS)).hash()).isNotZero();
+    }
+
     /** A follower receives a second snapshot before its slow applier has restored the first, which must stay. */
     @Test
     void aSnapshotStaysUntilTheApplierHasRestoredIt() {

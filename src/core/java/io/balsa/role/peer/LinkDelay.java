@@ -52,6 +52,11 @@ public final class LinkDelay {
         this.openedAt = now;
     }
 
+    /** The longest election timeout that a slowly decaying delay causes. */
+    static Duration longestRememberedTimeout(Timing timing) {
+        return timing.electionMax().multipliedBy(REMEMBERED);
+    }
+
     /** The delay in nanoseconds; 0 for a peer whose version sends no stamps. */
     public long nanos() {
         return Math.max(delay, latest);

@@ -220,7 +220,22 @@ public final class PeerLink {
         if (!replaced || lastHeard == NEVER) {
             return replaced;
         }
-        long explained = Math.max(delay.nanos(), delay.announced());
+        return isSilenceUnexplained();
+    }
+
+    /** Whether the peer has been silent for so long that its last delay, which it cannot take back, is outdated. */
+    boolean isOverdue() {
+        return lastHeard != NEVER
+                && !vouch.holds()
+                && !clock.isWithin(LinkDelay.longestRememberedTimeout(clock.timing()), heardAt())
+                && isSilenceUnexplained();
+    }
+
+    private boolean isSilenceUnexplained() {
+        long explained = vouch.contact()
+                .map(contact -> Math.max(contact.delay(), contact.announcedDelay()))
+                .filter(any -> !replaced)
+                .orElseGet(() -> Math.max(delay.nanos(), delay.announced()));
         return !clock.isWithin(clock.timing().quietAfter().plusNanos(explained), heardAt());
     }
 

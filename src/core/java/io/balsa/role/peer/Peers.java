@@ -321,9 +321,17 @@ public final class Peers {
         return majorityDelay;
     }
 
-    /** The delay in nanoseconds with which a server reaches a majority, as far as this server knows. */
+    /** Whether a peer has been silent for much longer than its last delay explains. */
+    public boolean isOverdue(NodeId peer) {
+        return knows(peer) && link(peer).isOverdue();
+    }
+
+    /**
+     * The delay in nanoseconds with which a server reaches a majority, as far as this server knows. Its own stands in
+     * for that of an overdue peer.
+     */
     public long majorityDelayOf(NodeId server) {
-        return server.equals(self)
+        return server.equals(self) || isOverdue(server)
                 ? majorityDelay
                 : knows(server) ? link(server).announcedDelay() : 0;
     }
