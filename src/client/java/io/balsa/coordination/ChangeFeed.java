@@ -5,18 +5,19 @@ import io.balsa.coordination.ChangeFeeds.Known;
 import io.balsa.coordination.ChangeFeeds.Place;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** The changes of one prefix in one shard, and the watchers that wait for a part of them. See {@link ChangeFeeds}. */
 final class ChangeFeed {
@@ -25,7 +26,11 @@ final class ChangeFeed {
 
     private final byte[] prefix;
     private final long generation;
-    private final Set<Waiter> waiters = new LinkedHashSet<>();
+    private final Map<ByteBuffer, Set<Waiter>> waiters = new LinkedHashMap<>();
+
+    /** The lengths of the waiters' prefixes, by which a change finds its waiters however many there are. */
+    private final BitSet lengths = new BitSet();
+
     private final Deque<KvReply.Change> recent = new ArrayDeque<>();
 
     /** {@link #recent} has all changes after this index, up to {@link #reached}. */
@@ -36,7 +41,9 @@ final class ChangeFeed {
     /** The highest index that the shard is known to have. */
     private long confirmed;
 
-    /** A watcher that has missed no change up to its place. */
+    private boolean expectsReturn;
+
+    /** A watcher that has missed no change up to its place, nor up to that of its feed while it waits. */
     static final class Waiter {
         private final byte[] prefix;
         private final CompletableFuture<Known> ended = new CompletableFuture<>();
@@ -82,11 +89,11 @@ final class ChangeFeed {
     }
 
     Known known(byte[] wanted, Place after) {
-        return after.index() < since ? Known.askAfter(after) : known(wanted, after, recent.stream());
-    }
-
-    private Known known(byte[] wanted, Place after, Stream<KvReply.Change> changes) {
-        return changes.filter(change -> change.index() > after.index() && startsWith(change.key(), wanted))
+        if (after.index() < since) {
+            return Known.askAfter(after);
+        }
+        return recent.stream()
+                .filter(change -> change.index() > after.index() && startsWith(change.key(), wanted))
                 .findFirst()
                 .map(first -> Known.askAfter(new Place(first.index() - 1, generation)))
                 .orElseGet(() -> new Known(later(after), true, Optional.empty()));
@@ -102,61 +109,79 @@ final class ChangeFeed {
         Known known = known(waiter.prefix, waiter.place);
         waiter.place = known.place();
         if (known.isQuiet()) {
-            waiters.add(waiter);
+            waiters.computeIfAbsent(ByteBuffer.wrap(waiter.prefix), first -> new LinkedHashSet<>())
+                    .add(waiter);
+            lengths.set(waiter.prefix.length);
         } else {
             waiter.ended.complete(known);
         }
         return known.isQuiet();
     }
 
-    void remove(Waiter waiter) {
-        waiters.remove(waiter);
-    }
-
-    boolean hasWaiters() {
-        return !waiters.isEmpty();
-    }
-
-    /**
-     * Takes the answer to {@link #query}, and returns what ends the waits that it concerns. Without a page, or after a
-     * gap, it concerns all.
-     */
-    List<Runnable> take(Optional<KvReply.Changes> page, Optional<Applied> answer) {
-        long askedAfter = reached;
-        Optional<KvReply.Changes> whole = page.filter(changes -> !changes.gap());
-        NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-        whole.ifPresent(changes -> advance(changes, keys));
-        List<Runnable> wakeUps = new ArrayList<>();
-        for (Waiter waiter : List.copyOf(waiters)) {
-            boolean isOwnQuery = waiter.place.index() == askedAfter && Arrays.equals(waiter.prefix, prefix);
-            Known known = whole.map(changes -> known(waiter.prefix, waiter.place, candidates(changes, keys, waiter)))
-                    .orElse(Known.askAfter(waiter.place));
-            Known told = isOwnQuery ? new Known(waiter.place, false, answer) : known;
-            waiter.place = known.place();
-            if (!known.isQuiet()) {
-                waiters.remove(waiter);
-                wakeUps.add(() -> waiter.ended.complete(told));
-            }
+    /** Takes a waiter out, unless its wait has ended, and moves it to the place that this feed has reached. */
+    void cancel(Waiter waiter) {
+        if (remove(waiter)) {
+            waiter.place = later(waiter.place);
+            expectsReturn = true;
         }
-        return wakeUps;
     }
 
-    /** Most watchers want none of the changes, and one lookup shows that. */
-    private static Stream<KvReply.Change> candidates(KvReply.Changes page, NavigableSet<byte[]> keys, Waiter waiter) {
-        byte[] nearest = keys.ceiling(waiter.prefix);
-        return nearest != null && startsWith(nearest, waiter.prefix) ? page.changes().stream() : Stream.empty();
+    private boolean remove(Waiter waiter) {
+        ByteBuffer key = ByteBuffer.wrap(waiter.prefix);
+        Set<Waiter> same = waiters.get(key);
+        boolean wasWaiting = same != null && same.remove(waiter);
+        if (wasWaiting && same.isEmpty()) {
+            waiters.remove(key);
+        }
+        return wasWaiting;
     }
 
-    private void advance(KvReply.Changes page, Set<byte[]> keys) {
+    /** Returns whether to ask again after an answer. A long poll that has just left may be about to return. */
+    boolean goesOn() {
+        boolean isWanted = expectsReturn || !waiters.isEmpty();
+        expectsReturn = false;
+        return isWanted;
+    }
+
+    /** Takes an answer without a gap, and returns what ends the waits that it concerns. */
+    List<Runnable> take(KvReply.Changes page, Applied answer) {
+        List<Runnable> wakeUps = new ArrayList<>();
         for (KvReply.Change change : page.changes()) {
-            keys.add(change.key());
-            recent.add(new KvReply.Change(change.index(), change.key(), Optional.empty()));
-            if (recent.size() > RECENT) {
-                since = recent.remove().index();
+            for (Waiter waiter : concernedBy(change)) {
+                boolean isOwnQuery = waiter.place.index() <= reached && Arrays.equals(waiter.prefix, prefix);
+                Place before = new Place(change.index() - 1, generation);
+                wakeUps.add(
+                        end(waiter, new Known(before, false, Optional.of(answer).filter(any -> isOwnQuery))));
             }
+            recent.add(new KvReply.Change(change.index(), change.key(), Optional.empty()));
+            since = recent.size() > RECENT ? recent.remove().index() : since;
         }
         reached = page.next();
         confirmed = Math.max(confirmed, reached);
+        return wakeUps;
+    }
+
+    private List<Waiter> concernedBy(KvReply.Change change) {
+        return lengths.stream()
+                .takeWhile(length -> length <= change.key().length)
+                .mapToObj(length -> waiters.getOrDefault(ByteBuffer.wrap(change.key(), 0, length), Set.of()))
+                .flatMap(Set::stream)
+                .filter(waiter -> waiter.place.index() < change.index())
+                .toList();
+    }
+
+    /** Returns what ends all waits, because this feed cannot tell what has changed. */
+    List<Runnable> giveUp() {
+        List<Waiter> all = waiters.values().stream().flatMap(Set::stream).toList();
+        return all.stream()
+                .map(waiter -> end(waiter, Known.askAfter(later(waiter.place))))
+                .toList();
+    }
+
+    private Runnable end(Waiter waiter, Known known) {
+        remove(waiter);
+        waiter.place = known.place();
+        return () -> waiter.ended.complete(known);
     }
 
     private static boolean startsWith(byte[] key, byte[] beginning) {

@@ -27,7 +27,8 @@ public final class ChangeFeeds {
     /** So many feeds get just the changes that a watcher wants. As many more cover neighboring prefixes. */
     private static final int EXACT_FEEDS = 8;
 
-    private static final Duration WAIT = Duration.ofSeconds(10);
+    /** A tunnel lets its clients share a query that waits so long. */
+    private static final Duration WAIT = Duration.ofSeconds(30);
 
     /** A leader with too many waiting queries answers at once, and without changes. */
     private static final Duration PAUSE_AFTER_NONE = Duration.ofMillis(200);
@@ -62,7 +63,7 @@ public final class ChangeFeeds {
      *
      * @param place the prefix has not changed between the watcher's place and this one
      * @param isQuiet whether no later change is known either, and a feed would report one
-     * @param answer the shard's answer for just this prefix after this place, if a feed has got one
+     * @param answer the shard's answer for just this prefix, if a feed has got one
      */
     public record Known(Place place, boolean isQuiet, Optional<Applied> answer) {
         static Known askAfter(Place place) {
@@ -85,10 +86,15 @@ public final class ChangeFeeds {
             return waiter.ended();
         }
 
+        /** Returns whether the watcher was too far behind to wait at all. */
+        public boolean isRefused() {
+            return feed.isEmpty();
+        }
+
         /** Ends the wait without completing {@link #ended}, and returns the place up to which nothing has changed. */
         public Place cancel() {
             synchronized (feeds) {
-                feed.ifPresent(own -> own.remove(waiter));
+                feed.ifPresent(own -> own.cancel(waiter));
                 return waiter.place();
             }
         }
@@ -153,12 +159,12 @@ public final class ChangeFeeds {
 
     /** @param answer empty after a failure, which each watcher then meets with its own query */
     private void onAnswer(ChangeFeed feed, Optional<Applied> answer) {
-        Optional<KvReply.Changes> page = answer.flatMap(ChangeFeeds::decode);
+        Optional<KvReply.Changes> page = answer.flatMap(ChangeFeeds::decode).filter(changes -> !changes.gap());
         List<Runnable> wakeUps;
         boolean goesOn;
         synchronized (feeds) {
-            wakeUps = feed.take(page, answer);
-            goesOn = feed.hasWaiters();
+            wakeUps = page.isPresent() ? feed.take(page.get(), answer.orElseThrow()) : feed.giveUp();
+            goesOn = page.isPresent() && feed.goesOn();
             if (!goesOn) {
                 feeds.remove(feed);
             }

@@ -117,9 +117,17 @@ final class GroupWatch {
         if (watch.hasEnded()) {
             stopWaiting();
         }
-        return wait.ended().thenCompose(known -> known.answer()
-                .<CompletionStage<Applied>>map(CompletableFuture::completedFuture)
-                .orElseGet(() -> keys.awaitTogether(group, known.place().query(prefix, MOST), Duration.ZERO)));
+        return wait.ended().thenCompose(known -> {
+            after = known.place().index();
+            return known.answer().isPresent()
+                    ? CompletableFuture.completedFuture(known.answer().get())
+                    : keys.awaitTogether(group, query(), Duration.ZERO);
+        });
+    }
+
+    /** A watch that is behind a busy feed must catch up without a pause, in which the feed would move on. */
+    private boolean hasCaughtUp(long before) {
+        return after > before && waiting.filter(ChangeFeeds.Wait::isRefused).isPresent();
     }
 
     private void onAnswer(Applied answer, Throwable failure) {
@@ -127,10 +135,11 @@ final class GroupWatch {
             if (failure != null) {
                 throw Operation.unchecked(failure);
             }
+            long before = after;
             boolean changed = deliver(answer);
             failures = 0;
             logged = false;
-            if (changed) {
+            if (changed || hasCaughtUp(before)) {
                 next();
             } else {
                 nextAfterPause(); // A leader with too many waiting queries answers at once.

@@ -4,6 +4,7 @@ import io.balsa.kv.KvReply.Change;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -78,13 +79,13 @@ final class ChangeLog {
 
     /** Returns the changes that a query asks for, in their order; empty when this log does not have all of them. */
     Optional<List<Change>> find(KvQuery.Changes query) {
-        long from = unchanged.until(query);
+        long from = unchangedUntil(query);
         return from < knownAfter ? Optional.empty() : Optional.of(findAfter(from, query));
     }
 
     /** Returns whether there are changes that a query asks for, or this log does not have all of them. */
     boolean isReady(KvQuery.Changes query) {
-        long from = unchanged.until(query);
+        long from = unchangedUntil(query);
         if (from >= last) {
             return false;
         }
@@ -93,6 +94,15 @@ final class ChangeLog {
         }
         unchanged.add(query, last);
         return false;
+    }
+
+    /** Watchers may have waited together for a shorter prefix. That is worth a search only to avoid a gap. */
+    private long unchangedUntil(KvQuery.Changes query) {
+        long from = unchanged.until(query);
+        for (int length = query.key().length - 1; length >= 0 && from >= 0 && from < knownAfter; length--) {
+            from = unchanged.until(new KvQuery.Changes(Arrays.copyOf(query.key(), length), true, from, 1));
+        }
+        return from;
     }
 
     private List<Change> findAfter(long index, KvQuery.Changes query) {

@@ -91,7 +91,7 @@ final class ChangeFeedsTest {
 
         Applied answer = answer("a/", 12, false, List.of(change(12, "a/k")));
 
-        assertThat(outcome(wait)).contains(new Known(START, false, Optional.of(answer)));
+        assertThat(outcome(wait)).contains(new Known(new Place(11, 0), false, Optional.of(answer)));
         assertThat(open).isEmpty();
     }
 
@@ -154,6 +154,17 @@ final class ChangeFeedsTest {
     }
 
     @Test
+    void aWatcherKeepsWhatItsFeedKnewWhenThatFails() {
+        ChangeFeeds.Wait wait = underAll("a/");
+        feeds.await(bytes("b/"), START);
+        answer("", 30, false, List.of(change(20, "c")));
+
+        take("").answer().completeExceptionally(new IllegalStateException("down"));
+
+        assertThat(outcome(wait)).contains(Known.askAfter(new Place(30, 0)));
+    }
+
+    @Test
     void aGapOrAFailureSendsEachWatcherToTheShard() {
         ChangeFeeds.Wait beforeGap = underAll("a/");
         answer("", 30, true, List.of());
@@ -167,9 +178,10 @@ final class ChangeFeedsTest {
     }
 
     @Test
-    void aFeedEndsAfterItsLastWatcher() {
+    void aFeedEndsOneRoundAfterItsLastWatcherHasLeft() {
         feeds.await(bytes("a/"), START).cancel();
 
+        answer("a/", 10, false, List.of());
         answer("a/", 10, false, List.of());
 
         assertThat(open).isEmpty();

@@ -37,6 +37,19 @@ final class ChangeLogTest {
         assertThat(log.find(after(9, "k"))).isPresent();
     }
 
+    @Test
+    void aWaitForAShorterPrefixSavesALongerOneFromAGap() {
+        KvQuery.Changes shorter = new KvQuery.Changes(new byte[] {'a'}, true, 0, 1);
+        for (int i = 1; i <= 20; i++) {
+            add(i, "busy", 1024 * 1024);
+            assertThat(log.isReady(shorter)).isFalse();
+        }
+
+        assertThat(log.find(after(0, "a/x")))
+                .hasValueSatisfying(all -> assertThat(all).isEmpty());
+        assertThat(log.find(after(0, "c/x"))).isEmpty();
+    }
+
     /** A client that asks first gets the index of the keys built, which must follow all later changes. */
     @Test
     void aKeyIsFoundHoweverOftenItChangesAndIsForgotten() {

@@ -122,6 +122,7 @@ public final class SetChanges {
 
         /** Asks only the shards whose feeds do not know that the prefix is unchanged. */
         private CompletionStage<Page> read(List<Place> after) {
+            quietUntil = after;
             return shards.askEach((number, shard) -> {
                         ChangeFeeds.Known known = shard.feeds.known(prefix, after.get(number));
                         Place place = known.place();
