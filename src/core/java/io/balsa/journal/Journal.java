@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -190,9 +189,9 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
                 .onMessage(Compact.class, this::onCompact)
                 .onMessage(SaveCommitted.class, this::onSaveCommitted)
                 .onMessageEquals(Signal.FLUSH, this::onFlush)
-                .onMessage(Admitted.class, admitted -> withRedo(client -> client.onAdmitted(admitted.mark())))
-                .onMessageEquals(Signal.SYNC, () -> withRedo(RedoClient::syncAlone))
-                .onMessageEquals(Signal.LEAVE, () -> withRedo(RedoClient::leaveIfPossible))
+                .onMessage(Admitted.class, admitted -> onAdmitted(admitted.mark()))
+                .onMessageEquals(Signal.SYNC, this::onSyncAsked)
+                .onMessageEquals(Signal.LEAVE, this::onLeaveAsked)
                 .onMessageEquals(Signal.RETRY, this::onRetry)
                 .onMessageEquals(Signal.SEAL, this::onSeal)
                 .onMessageEquals(Signal.SPARE_READY, this::onSpareReady)
@@ -310,8 +309,21 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
         raft.tell(persisted);
     }
 
-    private Behavior<Command> withRedo(Consumer<RedoClient> step) {
-        redo.ifPresent(step);
+    private Behavior<Command> onAdmitted(RedoMark mark) {
+        redo.orElseThrow().onAdmitted(mark);
+        return this;
+    }
+
+    /** A seal says only how far the segment itself is synced, so that the log is sound even without the redo log. */
+    private Behavior<Command> onSyncAsked() {
+        redo.orElseThrow().syncAlone();
+        timers.startSingleTimer(Signal.SEAL, PAUSE);
+        return this;
+    }
+
+    private Behavior<Command> onLeaveAsked() {
+        redo.orElseThrow().leaveIfPossible();
+        timers.startSingleTimer(Signal.SEAL, PAUSE);
         return this;
     }
 
@@ -416,6 +428,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
             redo.ifPresent(RedoClient::close);
         } catch (StorageException e) {
             logger.debug("the rest of the log could not be written", e);
+            redo.ifPresent(RedoClient::abandon);
         }
         return this;
     }

@@ -91,11 +91,10 @@ final class RedoClient {
         return part.isPresent();
     }
 
-    /** Tells the log and the metrics what the redo log has synced so far. */
+    /** Tells the metrics what the redo log has synced so far. */
     void collectReceipts() {
         while (!receipts.isEmpty() && receipts.element().isDurable) {
             Receipt done = receipts.remove();
-            storage.log().countAsSynced(done.persisted.last().index());
             stopwatch.measures().synced(done.end, done.end - done.begin, done.entries);
         }
     }
@@ -173,6 +172,13 @@ final class RedoClient {
             leave();
         } catch (StorageFullException lost) {
             return; // the segment is synced, and a truncation tries again
+        }
+    }
+
+    /** The journal ends without a synced segment, so its records must stay. */
+    void abandon() {
+        if (stamp.isPresent()) {
+            redo.writer().tell(RedoWriter.Signal.ABANDON);
         }
     }
 

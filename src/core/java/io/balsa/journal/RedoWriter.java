@@ -52,7 +52,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
     private Optional<RedoLog> log = Optional.empty();
     private long stamps;
     private boolean isFlushDue;
-    private boolean isLost;
+    private boolean isGivenUp;
 
     /** The messages of journals, and the actor's messages to itself. */
     public sealed interface Command {}
@@ -71,7 +71,9 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
 
     private record Durable(List<Write> writes) implements Command {}
 
-    private enum Signal implements Command {
+    enum Signal implements Command {
+        /** A journal has failed, and will never sync what it has sent here. */
+        ABANDON,
         CREATE,
         FLUSH,
         LOOK
@@ -111,13 +113,14 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
                 .onMessage(Join.class, this::onJoin)
                 .onMessage(Leave.class, this::onLeave)
                 .onMessageEquals(Signal.CREATE, this::admit)
+                .onMessageEquals(Signal.ABANDON, () -> giveUp("must keep the entries of a shard that has failed"))
                 .onMessageEquals(Signal.LOOK, this::onLook)
                 .onSignal(PostStop.class, stop -> onStop())
                 .build();
     }
 
     private Behavior<Command> onJoin(Join join) {
-        if (isLost) {
+        if (isGivenUp) {
             return this;
         }
         applicants.add(join.journal());
@@ -184,7 +187,9 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
         while (!waiting.isEmpty()
                 && (block.isEmpty() || bytes + waiting.element().record().bytes() <= capacity)) {
             Write next = waiting.remove();
-            if (isLost || members.get(next.journal()).isBehind || next.record().bytes() > capacity) {
+            if (isGivenUp
+                    || members.get(next.journal()).isBehind
+                    || next.record().bytes() > capacity) {
                 refuse(next);
             } else {
                 block.add(next);
@@ -208,7 +213,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
             throw new StorageException("cannot write to the redo log", failed);
         }
         onLook(); // a sync succeeds even on a deleted file
-        return !isLost;
+        return !isGivenUp;
     }
 
     private boolean makeRoom(int bytes) throws IOException {
@@ -257,14 +262,19 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
         return this;
     }
 
-    /** The shards do without a file that is lost. No new one is created, because the path may lead to another disk. */
     private Behavior<Command> onLook() {
-        if (!isLost && log.orElseThrow().isLost()) {
-            isLost = true;
+        return log.orElseThrow().isLost() ? giveUp("was removed or replaced") : this;
+    }
+
+    /** The shards do without the file. No new one is created, because the path may lead to another disk. */
+    private Behavior<Command> giveUp(String reason) {
+        if (!isGivenUp) {
+            isGivenUp = true;
             logger.warn(
-                    "The redo log in {} was removed or replaced. Nothing is lost: each shard now syncs its own log,"
-                            + " which is slower. Restart the node to get a new redo log",
-                    folder.disk());
+                    "The redo log in {} {}. Nothing is lost: each shard now syncs its own log, which is slower. Restart"
+                            + " the node to get a new redo log",
+                    folder.disk(),
+                    reason);
             members.keySet().forEach(journal -> journal.tell(Journal.Signal.LEAVE));
             timers.cancel(Signal.LOOK);
         }

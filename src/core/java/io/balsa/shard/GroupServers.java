@@ -13,6 +13,7 @@ import io.balsa.role.Hosting;
 import io.balsa.role.RaftNode;
 import io.balsa.role.peer.Links;
 import io.balsa.startup.GroupDispatchers;
+import io.balsa.storage.RedoLog;
 import io.balsa.trace.Trace;
 import java.io.IOException;
 import java.util.List;
@@ -64,14 +65,18 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
         return new StoredShards(shards, node.disk(), disks);
     }
 
+    private String nameOfRedoFolder() {
+        return RedoLog.folderOf(node.settings().group());
+    }
+
     RedoFolder redoFolder() {
-        String name = stored().redoFolder();
+        String name = nameOfRedoFolder();
         return new RedoFolder(
                 name, disks.open(name), node.settings().storage().segmentBytes(), node.random()::nextLong);
     }
 
     Props dispatcherOfRedoLog() {
-        return DispatcherSelector.fromConfig(dispatchers.apply(stored().redoFolder()) + ".journal-dispatcher");
+        return DispatcherSelector.fromConfig(dispatchers.apply(nameOfRedoFolder()) + ".journal-dispatcher");
     }
 
     Props dispatcherOf(String group) {
@@ -84,7 +89,7 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
     Behavior<RaftMessage> main(Consumer<Assignment> found, Consumer<ShardMap> listener) {
         return Behaviors.setup(context -> {
             Settings settings = GroupSettings.ofMain(node.settings());
-            stored().replayRedoLog();
+            new RedoRecovery(disks, nameOfRedoFolder(), shards.declared().groups()).run();
             return RaftNode.create(
                     ofMain(settings),
                     hostingOfMain(

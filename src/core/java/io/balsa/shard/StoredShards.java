@@ -11,8 +11,6 @@ import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.FolderRefusedException;
-import io.balsa.storage.RedoLog;
-import io.balsa.storage.RedoReplay;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.StorageException;
 import io.balsa.threads.QueuedLogger;
@@ -40,46 +38,6 @@ public record StoredShards(LocalShards shards, Disk mainDisk, ShardDisks disks) 
 
     ShardFolder folder(String group) {
         return new ShardFolder(group, disks.open(group), mainDisk);
-    }
-
-    String redoFolder() {
-        return RedoLog.folderOf(shards.settings().group());
-    }
-
-    /**
-     * Completes every folder that a crash has left depending on the redo log, and deletes that. This includes the
-     * folders of sets that the node no longer declares.
-     */
-    void replayRedoLog() {
-        Disk redo = disks.open(redoFolder());
-        try {
-            if (!redo.list("").isEmpty()) {
-                replay(redo);
-            }
-        } catch (IOException failed) {
-            throw new StorageException("cannot replay the redo log in " + redo, failed);
-        }
-    }
-
-    private void replay(Disk redo) throws IOException {
-        Disk.Lock lock = redo.lock();
-        try (lock) {
-            RedoReplay replay = new RedoReplay(redo, redoFolder());
-            for (String folder : disks.folders()) {
-                complete(folder, replay);
-            }
-            replay.finish();
-        }
-    }
-
-    private void complete(String folder, RedoReplay replay) {
-        try {
-            replay.completeIfMarked(disks.open(folder));
-        } catch (IOException failed) {
-            throw new ShardFailure(folder, new StorageException("cannot replay the redo log", failed));
-        } catch (CorruptionException | FolderRefusedException refused) {
-            throw new ShardFailure(folder, refused);
-        }
     }
 
     /** Reports the folders that are set up, and returns the names of the sets that have any folder here. */

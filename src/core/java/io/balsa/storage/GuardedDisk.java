@@ -30,8 +30,8 @@ public final class GuardedDisk implements Disk {
      * The names of the files that a restart needs. Each of them gets its name by a rename, and keeps its size
      * afterwards.
      */
-    private static final Pattern NEEDED = Pattern.compile(
-            "identity\\.json|ballot|history|redo\\.log|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
+    private static final Pattern NEEDED = Pattern.compile("identity\\.json|ballot|history|redo|redo\\.log"
+            + "|log/\\d+\\.log|snapshot/[-\\d]+\\.snapshot|store/files/\\p{XDigit}+");
 
     private static final List<String> FOLDERS = List.of("", Segment.FOLDER, SnapshotFile.FOLDER, FilePool.FOLDER);
     private static final String LOG = Segment.FOLDER + "/";

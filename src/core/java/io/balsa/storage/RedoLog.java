@@ -109,6 +109,11 @@ public final class RedoLog implements Closeable {
         disk.forceDir("");
     }
 
+    /** Returns whether the folder has a redo log, or the beginning of one. */
+    public static boolean isIn(Disk disk) throws IOException {
+        return disk.exists(FILE) || disk.exists(DRAFT);
+    }
+
     /** Deletes the redo log in a locked folder. No shard may have a mark of it. */
     static void deleteFiles(Disk disk) throws IOException {
         for (String name : List.of(DRAFT, FILE)) {
@@ -120,6 +125,9 @@ public final class RedoLog implements Closeable {
 
     /** Deletes a closed redo log, of which no shard has a mark. */
     public static void delete(Disk disk) throws IOException {
+        if (!isIn(disk)) {
+            return; // a lock would create the folder
+        }
         Disk.Lock lock = disk.lock();
         try (lock) {
             deleteFiles(disk);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +19,7 @@ public final class RedoReplay {
 
     private final Disk redo;
     private final String folder;
+    private final String file;
     private final String name;
     private Optional<Content> content = Optional.empty();
 
@@ -26,9 +28,14 @@ public final class RedoReplay {
 
     /** @param folder the name of the redo log's folder */
     public RedoReplay(Disk redo, String folder) {
+        this(redo, folder, RedoLog.FILE);
+    }
+
+    private RedoReplay(Disk redo, String folder, String file) {
+        this.file = file;
         this.redo = redo;
         this.folder = folder;
-        this.name = "../" + folder + "/" + RedoLog.FILE;
+        this.name = "../" + folder + "/" + file;
     }
 
     /**
@@ -43,10 +50,12 @@ public final class RedoReplay {
         }
         String folder = mark.get().folder();
         Optional<Disk> redo = shard.beside(folder);
-        if (redo.isEmpty() || !redo.get().exists(RedoLog.FILE)) {
-            throw incomplete("../" + folder + "/" + RedoLog.FILE, "is missing");
+        String kept = keptName(mark.get().logId());
+        String file = redo.isPresent() && redo.get().exists(kept) ? kept : RedoLog.FILE;
+        if (redo.isEmpty() || !redo.get().exists(file)) {
+            throw incomplete("../" + folder + "/" + file, "is missing");
         }
-        new RedoReplay(redo.get(), folder).replay(shard, mark.get());
+        new RedoReplay(redo.get(), folder, file).replay(shard, mark.get());
         return true;
     }
 
@@ -76,6 +85,28 @@ public final class RedoReplay {
         RedoLog.deleteFiles(redo);
     }
 
+    /** Renames the redo log instead, because a folder that may need it is not complete. Returns the new name. */
+    public String keep() throws IOException {
+        String kept = keptName(idOrZero());
+        redo.rename(file, kept);
+        redo.forceDir("");
+        return kept;
+    }
+
+    private long idOrZero() throws IOException {
+        try (Disk.File whole = redo.open(file)) {
+            ByteBuffer header = ByteBuffer.allocate(RedoLog.HEADER);
+            whole.readFully(header, 0);
+            return RedoLog.FORMAT.unwrap(header.flip()).getLong();
+        } catch (CorruptionException damage) {
+            return 0;
+        }
+    }
+
+    private static String keptName(long logId) {
+        return "kept-" + HexFormat.of().toHexDigits(logId) + ".log";
+    }
+
     private void replay(Disk shard, RedoMark mark) throws IOException {
         if (content().id() != mark.logId()) {
             throw incomplete(name, "was replaced by that of another start or node");
@@ -89,10 +120,19 @@ public final class RedoReplay {
         // Each older segment was synced before the next one began, and its file may have been reused since.
         long storageId = StorageIdentity.read(shard).storageId();
         try (Segment tail = Segment.open(shard, segments.get(segments.size() - 1), storageId)) {
+            requireNoNewer(parts, tail);
             parts.removeIf(part -> part.segment() != tail.firstIndex());
             tail.restore(parts);
         }
         RedoMark.remove(shard);
+    }
+
+    private static void requireNoNewer(List<SegmentBytes> parts, Segment tail) {
+        long newest = parts.stream().mapToLong(SegmentBytes::segment).max().orElse(0);
+        if (newest > tail.firstIndex()) {
+            throw new CorruptionException(
+                    Segment.name(newest), 0, "the file is missing. Put it back, or see Missing files in backup.md");
+        }
     }
 
     private static CorruptionException incomplete(String name, String fate) {
@@ -111,14 +151,14 @@ public final class RedoReplay {
     }
 
     private Content read() throws IOException {
-        try (Disk.File file = redo.open(RedoLog.FILE)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), RedoLog.MAX_BYTES));
-            file.readFully(bytes, 0);
+        try (Disk.File whole = redo.open(file)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(whole.size(), RedoLog.MAX_BYTES));
+            whole.readFully(bytes, 0);
             ByteBuffer header = RedoLog.FORMAT.unwrap(bytes.slice(0, Math.min(bytes.limit(), RedoLog.HEADER)));
             long id = header.getLong();
             int size = header.getInt();
-            if (size != file.size()) {
-                throw new CorruptionException(name, file.size(), "the file should have " + size + " bytes");
+            if (size != whole.size()) {
+                throw new CorruptionException(name, whole.size(), "the file should have " + size + " bytes");
             }
             return new Content(id, needed(RedoBlock.findAll(bytes, id)));
         } catch (CorruptionException damage) {

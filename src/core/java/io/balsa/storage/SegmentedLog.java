@@ -152,11 +152,6 @@ public final class SegmentedLog {
         }
     }
 
-    /** Notes that the redo log has made the entries up to this index durable. */
-    public void countAsSynced(long index) {
-        syncedThrough = Math.max(syncedThrough, index);
-    }
-
     /** Records in {@link LogEnd} how far the log is synced, so that a start notices if it has become shorter. */
     public void recordEnd() {
         checkWorking();

@@ -69,7 +69,7 @@ class SharingPool extends ThreadPoolExecutor {
         }
     }
 
-    /** A state machine always runs on the same thread. */
+    /** A user's state machine always runs on the same thread. */
     boolean mayGrow() {
         return sharing != Sharing.RUNS_USER_CODE;
     }

@@ -10,6 +10,7 @@ import io.balsa.storage.offline.FolderCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,47 @@ final class RedoLogTest {
 
         assertThat(node.marked()).isEqualTo(3);
         assertThat(node.redo().exists(RedoLog.FILE)).isTrue();
+    }
+
+    @Test
+    void aMissingSegmentIsReportedBeforeItsRecordsAreGivenUp() throws IOException {
+        node.boot().appendTogether(50).kill();
+        List<String> segments = Segment.names(shard);
+        String newest = segments.get(segments.size() - 1);
+        byte[] synced = shard.synced(newest).orElseThrow();
+        shard.remove(newest);
+
+        assertThatThrownBy(node::replay).hasMessageContainingAll(newest, "is missing");
+
+        shard.put(newest, synced);
+        assertThat(lastIndexIn(shard)).isEqualTo(50);
+    }
+
+    @Test
+    void aFolderThatReturnsLaterFindsTheRedoLogThatWasKeptForIt() throws IOException {
+        crashAfterTenRounds();
+        SimDisk unmounted = shard.syncedCopy();
+        RedoReplay replay = new RedoReplay(node.redo(), ScriptedJournals.REDO);
+        replay.keep();
+        replay.finish();
+
+        node.boot().appendTogether(10).stop();
+
+        assertThat(lastIndexIn(unmounted)).isEqualTo(10);
+    }
+
+    /** That is the last resort for the only copy of a shard. */
+    @Test
+    void withoutItsMarkAFolderOpensWhateverThePowerCutHasLeft() throws IOException {
+        for (long seed = 1; seed <= 30; seed++) {
+            ScriptedJournals other = new ScriptedJournals(seed).boot().appendTogether(10);
+            other.cutPower();
+            SimDisk left = other.shards().get(0).disk();
+
+            left.remove(RedoMark.FILE);
+
+            assertThat(lastIndexIn(left)).isBetween(1L, 10L);
+        }
     }
 
     @Test

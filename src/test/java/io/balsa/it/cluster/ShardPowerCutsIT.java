@@ -77,15 +77,13 @@ final class ShardPowerCutsIT {
         try (LoopDisk disk = LoopDisk.mount(folder.resolve("data"), "4G");
                 NodeProcesses nodes = new NodeProcesses(folder, "shards.s.count = " + SHARDS, SEGMENTS)) {
             nodes.runFrom(Shell.HOME, environment);
-            for (int cut = 0; cut <= cuts; cut++) {
+            List<Integer> losers = List.of();
+            for (int cut = 0; cut <= cuts && losers.isEmpty(); cut++) {
                 nodes.startAll();
-                List<Integer> losers = checkAndWrite(nodes, disk);
-                if (!losers.isEmpty()) {
-                    return losers;
-                }
+                losers = checkAndWrite(nodes, disk);
                 disk.restorePower();
             }
-            return List.of();
+            return losers;
         }
     }
 

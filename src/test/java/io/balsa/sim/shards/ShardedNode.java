@@ -425,7 +425,7 @@ public final class ShardedNode {
 
         @Override
         public List<String> folders() {
-            return List.copyOf(folders.keySet());
+            return storedShards();
         }
 
         @Override
