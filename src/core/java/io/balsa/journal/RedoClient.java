@@ -86,7 +86,7 @@ final class RedoClient {
             Receipt receipt = new Receipt(persisted, entries);
             receipts.add(receipt);
             redo.writer()
-                    .tell(new RedoWriter.Write(journal, new RedoLog.Record(stamp.getAsLong(), part.get()), receipt));
+                    .tell(new RedoWriter.Write(journal, new RedoLog.Stamped(stamp.getAsLong(), part.get()), receipt));
         }
         return part.isPresent();
     }

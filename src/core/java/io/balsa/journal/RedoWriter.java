@@ -61,7 +61,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
     record Join(ActorRef<Journal.Command> journal) implements Command {}
 
     /** Makes bytes durable that follow all that the journal has sent or synced before, and then runs the receipt. */
-    record Write(ActorRef<Journal.Command> journal, RedoLog.Record record, Runnable receipt) implements Command {}
+    record Write(ActorRef<Journal.Command> journal, RedoLog.Stamped record, Runnable receipt) implements Command {}
 
     /** The journal has synced its segment, and acknowledged all that it had sent here. */
     record Synced(ActorRef<Journal.Command> journal) implements Command {}
@@ -201,9 +201,9 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
 
     /** Returns whether the block is durable. */
     private boolean append(List<Write> block) {
-        List<RedoLog.Record> records = block.stream().map(Write::record).toList();
+        List<RedoLog.Stamped> records = block.stream().map(Write::record).toList();
         try {
-            if (!makeRoom(records.stream().mapToInt(RedoLog.Record::bytes).sum())) {
+            if (!makeRoom(records.stream().mapToInt(RedoLog.Stamped::bytes).sum())) {
                 return false;
             }
             log.orElseThrow().append(records);

@@ -35,9 +35,10 @@ record RedoBlock(long sequence, long neededFrom, ByteBuffer content) {
     private static final int CHECKED_FROM = 8;
 
     /** Fills an empty buffer with a block, and flips it. */
-    static ByteBuffer encode(ByteBuffer out, long place, long sequence, long neededFrom, List<RedoLog.Record> records) {
+    static ByteBuffer encode(
+            ByteBuffer out, long place, long sequence, long neededFrom, List<RedoLog.Stamped> records) {
         out.putInt(MAGIC).putInt(0).putLong(sequence).putLong(neededFrom).putInt(0);
-        for (RedoLog.Record record : records) {
+        for (RedoLog.Stamped record : records) {
             SegmentBytes part = record.part();
             out.putLong(record.stamp()).putLong(part.segment()).putInt(part.position());
             out.putInt(part.bytes().remaining()).put(part.bytes().duplicate());

@@ -51,7 +51,7 @@ public final class RedoLog implements Closeable {
     private long recordedFrom = 1;
 
     /** Bytes of the shard whose {@link RedoMark} has this stamp. */
-    public record Record(long stamp, SegmentBytes part) {
+    public record Stamped(long stamp, SegmentBytes part) {
         /** Returns the room that it takes in a block. */
         public int bytes() {
             return RedoBlock.RECORD_HEADER + part.bytes().remaining();
@@ -170,8 +170,8 @@ public final class RedoLog implements Closeable {
      * @throws StorageFullException when the disk has no room to overwrite; the redo log is then unchanged
      * @throws StorageException when the sync has failed
      */
-    public void append(List<Record> records) throws IOException {
-        int size = RedoBlock.HEADER + records.stream().mapToInt(Record::bytes).sum();
+    public void append(List<Stamped> records) throws IOException {
+        int size = RedoBlock.HEADER + records.stream().mapToInt(Stamped::bytes).sum();
         file.write(
                 RedoBlock.encode(buffer.cleared(size), RedoBlock.place(id, end), sequence, neededFrom, records), end);
         try {
