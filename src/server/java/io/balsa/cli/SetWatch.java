@@ -8,7 +8,9 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.show.ChangeLine;
 import io.balsa.show.machine.SetChanges;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Does {@code watch} for a prefix in all shards of a set. A line after each batch has the position to go on from. */
 final class SetWatch {
@@ -33,7 +35,10 @@ final class SetWatch {
 
     /** Each of these methods returns the position after what it has printed. */
     private String showChanges(String after) {
-        SetChanges.Page page = await(changes.poll(after, KvQuery.Scan.MAX_PAIRS).next(WatchVerb.WAIT));
+        SetChanges.Poll poll = changes.poll(after, KvQuery.Scan.MAX_PAIRS);
+        SetChanges.Page page = await(poll.next(WatchVerb.WAIT)
+                .thenCompose(
+                        first -> first.isNews() ? CompletableFuture.completedFuture(first) : poll.next(Duration.ZERO)));
         if (page.gap()) {
             client.print(ChangeLine.gap(0));
             return showValues();

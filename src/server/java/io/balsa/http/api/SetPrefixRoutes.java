@@ -56,7 +56,8 @@ record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, PerSha
         return waiting.handle(routed, limit -> {
                     SetChanges.Poll poll = changesOf(routed).poll(position, most);
                     boolean mayWait = !WaitingRequests.wait(routed).isZero();
-                    return limit.until(SetChanges.Page::isNews, wait -> mayWait ? poll.next(wait) : poll.now());
+                    return limit.until(SetChanges.Page::isNews, wait -> mayWait ? poll.next(wait) : poll.now())
+                            .whenComplete((page, failure) -> poll.close());
                 })
                 .thenApply(page -> {
                     if (page.gap()) {

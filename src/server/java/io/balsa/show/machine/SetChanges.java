@@ -90,6 +90,10 @@ public final class SetChanges {
         /** The prefix has not changed between the position of the request and these places. */
         private volatile List<Place> quietUntil;
 
+        private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
+        private List<ChangeFeeds.Wait> waits = List.of();
+        private boolean isClosed;
+
         private Poll(List<Place> after, int limit) {
             this.quietUntil = after;
             this.limit = limit;
@@ -102,27 +106,62 @@ public final class SetChanges {
                     .thenApply(pages -> merge(after, pages));
         }
 
-        /** Returns changes as soon as there are any. It may return none before the wait is over. */
+        /**
+         * Returns changes as soon as there are any. When the time is over, the shards go on being watched for the next
+         * call, and the position has not moved. A call without a time ends that, and returns the newest position.
+         */
         public CompletionStage<Page> next(Duration wait) {
-            return read(quietUntil)
-                    .thenCompose(page -> page.isNews() || wait.isZero()
-                            ? CompletableFuture.completedFuture(page)
-                            : awaitAny(quietUntil, wait).thenCompose(this::read));
+            if (!wait.isZero() && isWaiting()) {
+                return awaitNews(wait);
+            }
+            return read(stopWaiting()).thenCompose(page -> {
+                if (page.isNews() || wait.isZero()) {
+                    return CompletableFuture.completedFuture(page);
+                }
+                beginWaiting();
+                return awaitNews(wait);
+            });
         }
 
-        private CompletionStage<List<Place>> awaitAny(List<Place> after, Duration wait) {
-            List<ChangeFeeds.Wait> waits = shards.map((number, shard) -> shard.feeds.await(prefix, after.get(number)))
-                    .all();
+        /** Stops watching the shards for good. */
+        public synchronized void close() {
+            isClosed = true;
+            stopWaiting();
+        }
+
+        private synchronized boolean isWaiting() {
+            return !waits.isEmpty() && !news.isDone();
+        }
+
+        private synchronized void beginWaiting() {
+            List<Place> after = stopWaiting();
             CompletableFuture<Boolean> any = new CompletableFuture<>();
-            waits.forEach(one -> one.ended().thenRun(() -> any.complete(true)));
-            return Timers.OF_PROCESS.completeAfter(any, false, wait).thenApply(ended -> waits.stream()
-                    .map(ChangeFeeds.Wait::cancel)
-                    .toList());
+            news = any;
+            if (!isClosed) {
+                waits = shards.map((number, shard) -> shard.feeds.await(prefix, after.get(number)))
+                        .all();
+                waits.forEach(one -> one.ended().thenRun(() -> any.complete(true)));
+            }
+        }
+
+        private synchronized List<Place> stopWaiting() {
+            if (!waits.isEmpty()) {
+                quietUntil = waits.stream().map(ChangeFeeds.Wait::cancel).toList();
+                waits = List.of();
+            }
+            return quietUntil;
+        }
+
+        private CompletionStage<Page> awaitNews(Duration wait) {
+            return Timers.OF_PROCESS
+                    .completeAfter(news.copy(), false, wait)
+                    .thenCompose(isNews -> isNews
+                            ? read(stopWaiting())
+                            : CompletableFuture.completedFuture(new Page(List.of(), text(quietUntil), false)));
         }
 
         /** Asks only the shards whose feeds do not know that the prefix is unchanged. */
         private CompletionStage<Page> read(List<Place> after) {
-            quietUntil = after;
             return shards.askEach((number, shard) -> {
                         ChangeFeeds.Known known = shard.feeds.known(prefix, after.get(number));
                         Place place = known.place();

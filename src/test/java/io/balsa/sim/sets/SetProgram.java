@@ -17,7 +17,7 @@ import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.threads.Waits;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class SetProgram {
 
     private final SimRuntime runtime;
     private final SimConnection process;
-    private final Map<CompletableFuture<?>, String> open = new LinkedHashMap<>();
+    private final List<String> open = new ArrayList<>();
     private final Set<String> kinds = new TreeSet<>();
     private final Set<String> succeeded = new TreeSet<>();
     private boolean isResting;
@@ -87,9 +87,9 @@ final class SetProgram {
 
     /** Notes a call as open until it ends, and passes on its value, or else null and its failure. Returns its stage. */
     <T> CompletionStage<T> call(String kind, CompletionStage<T> stage, BiConsumer<T, Throwable> outcome) {
-        open.put(stage.toCompletableFuture(), kind);
+        open.add(kind);
         stage.whenComplete((value, failure) -> checked(() -> {
-            open.remove(stage.toCompletableFuture());
+            open.remove(kind);
             if (failure == null) {
                 succeeded.add(kind);
             } else {
@@ -137,7 +137,7 @@ final class SetProgram {
 
     /** Returns the kinds of its open calls. */
     List<String> openCalls() {
-        return List.copyOf(open.values());
+        return List.copyOf(open);
     }
 
     /** Begins calls again, of which none may fail for an outage. */
