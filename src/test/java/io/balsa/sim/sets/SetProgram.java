@@ -18,6 +18,7 @@ import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
