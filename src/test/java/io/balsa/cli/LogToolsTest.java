@@ -154,7 +154,7 @@ final class LogToolsTest {
 
         assertThat(run("-o", "json", "log", "repair").text())
                 .startsWith("{\"folder\":\"" + folder + "\",\"changed\":true,\"lastIndex\":2,\"truncation\":false,"
-                        + "\"tornTail\":{\"file\":\"log/00000000000000000001.log\",\"offset\":")
+                        + "\"redoLog\":false,\"tornTail\":{\"file\":\"log/00000000000000000001.log\",\"offset\":")
                 .endsWith(",\"firstLost\":3}}\n");
         assertThat(run("log", "repair").text()).isEqualTo("nothing to repair; the log ends at index 2\n");
         assertThat(run("log", "verify").text())
