@@ -13,7 +13,8 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 @InternalApi
 public interface ClientEnvironment {
-    ClientEnvironment REAL = System::nanoTime;
+    /** Not a method reference, because the tests of thread schedules can replace only calls of the clock. */
+    ClientEnvironment REAL = () -> System.nanoTime();
 
     /** Returns monotonic time in nanoseconds. */
     long nanos();

@@ -5,18 +5,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Applied;
 import io.balsa.client.Connection;
-import io.balsa.client.ConnectionRuntime;
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.RequestQueue;
 import io.balsa.client.UnavailableException;
 import io.balsa.protocol.Target;
-import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 
 /**
  * Two threads submit through the real client on HTTP, while its tunnel breaks and it is closed or aborted. Each command
@@ -34,17 +30,7 @@ final class TunnelScenario {
         this.connection = Connection.open(List.of("http://127.0.0.1:8051"), new Target("", ""), ConfigFactory.empty());
     }
 
-    /** Fray replaces calls of the clock, but not the reference {@code System::nanoTime} that the client's queue has. */
-    private void useVirtualClock() throws ReflectiveOperationException {
-        Field queue = ConnectionRuntime.class.getDeclaredField("requestQueue");
-        Field clock = RequestQueue.class.getDeclaredField("nanos");
-        queue.setAccessible(true);
-        clock.setAccessible(true);
-        clock.set(queue.get(connection.runtime()), (LongSupplier) () -> System.nanoTime());
-    }
-
     void play() throws Exception {
-        useVirtualClock();
         if (!run.oneIn(4)) {
             check("first", run.outcomeOf(submit("first")), false);
         }
