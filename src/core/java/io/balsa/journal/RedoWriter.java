@@ -69,8 +69,6 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
     /** The journal has synced its segment, and sends nothing more under its stamp. */
     record Leave(ActorRef<Journal.Command> journal) implements Command {}
 
-    private record Durable(List<Write> writes) implements Command {}
-
     enum Signal implements Command {
         /** A journal has failed, and will never sync what it has sent here. */
         ABANDON,
@@ -108,7 +106,6 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
         return newReceiveBuilder()
                 .onMessage(Write.class, this::onWrite)
                 .onMessageEquals(Signal.FLUSH, this::onFlush)
-                .onMessage(Durable.class, this::onDurable)
                 .onMessage(Synced.class, synced -> onSynced(synced.journal()))
                 .onMessage(Join.class, this::onJoin)
                 .onMessage(Leave.class, this::onLeave)
@@ -172,7 +169,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
         isFlushDue = false;
         if (!block.isEmpty() && append(block)) {
             block.forEach(write -> inThisHalf.add(members.get(write.journal())));
-            getContext().getSelf().tell(new Durable(block));
+            block.forEach(write -> write.receipt().run());
         } else {
             block.forEach(this::refuse);
         }
@@ -236,12 +233,6 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
             member.isBehind = true;
             member.journal.tell(Journal.Signal.SYNC);
         }
-    }
-
-    /** A message of its own, because only messages wait for a sync in the simulator. */
-    private Behavior<Command> onDurable(Durable durable) {
-        durable.writes().forEach(write -> write.receipt().run());
-        return this;
     }
 
     private Behavior<Command> onSynced(ActorRef<Journal.Command> journal) {
