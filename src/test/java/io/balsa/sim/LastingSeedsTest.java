@@ -18,14 +18,16 @@ import org.junit.jupiter.api.Test;
 final class LastingSeedsTest {
     private static final int SEEDS = 16;
 
-    /** After the first seeds, only those run that have a kind of fault that is still missing. */
+    /** After the first seeds, only those run that have a kind of fault, or may reach a rule, that is still missing. */
     @Test
     void aSoundMajorityWorksUnderEachKindOfFault() {
         EventCounts total = new EventCounts();
         for (long seed = 1; seed <= 500; seed++) {
             RunPlan plan = RunPlan.of(seed, FaultProfile.LASTING);
             List<LastingPlan.Fault> faults = plan.lasting().orElseThrow().faults();
+            boolean mayHasten = plan.lasting().orElseThrow().has(LastingFault.SATURATED);
             if (seed <= SEEDS
+                    || (mayHasten && total.get("hastenedHeartbeats") == 0)
                     || faults.stream().anyMatch(fault -> total.get(fault.kind().name()) == 0)) {
                 total.add(Seeds.run(plan).counts());
             }
