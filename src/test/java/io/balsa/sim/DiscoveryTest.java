@@ -67,11 +67,11 @@ final class DiscoveryTest {
         servers.cluster().settle().expect(NumberedServers.id(after)).committed("a");
     }
 
-    /** S1 has voted, but the log has not reached it. */
+    /** S1 has voted, but neither the log nor the news of a commit has reached it. */
     @Test
     void aSmallerCountFoundsNoSecondCluster() {
         NumberedServers servers = NumberedServers.checked(1, 3).start(ids(1, 3), 3, false);
-        servers.cluster().elect(S3).submit("a").reachesOnly(S2).partition(S1);
+        servers.cluster().elect(S3).partition(S1).submit("a").reachesOnly(S2);
 
         servers.start(ids(1, 1), 1, false).expectEmptyLogs(ids(1, 1));
 
