@@ -76,7 +76,7 @@ public record GroupServers(Environment node, LocalShards shards, ShardDisks disk
     }
 
     Props dispatcherOfRedoLog() {
-        return DispatcherSelector.fromConfig(dispatchers.apply(nameOfRedoFolder()) + ".journal-dispatcher");
+        return DispatcherSelector.fromConfig(dispatchers.apply(GroupDispatchers.REDO_LOG) + ".journal-dispatcher");
     }
 
     Props dispatcherOf(String group) {

@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.ShardSettings;
-import io.balsa.storage.RedoLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,9 @@ import java.util.Map;
 public final class GroupDispatchers {
     /** Stands for a group in {@link #section}. It has the applier thread of all key-value shards on the heap. */
     public static final String KEY_VALUE_SHARDS = "key-value.shards";
+
+    /** Stands for a group in {@link #section} too. Its journal dispatcher is that of the node's redo log. */
+    public static final String REDO_LOG = "redo.log";
 
     private static final String OF_ALL_SHARDS = "balsa-shards.";
     private static final String QUEUE = "pekko.remote.artery.advanced.outbound-message-queue-size";
@@ -44,7 +46,7 @@ public final class GroupDispatchers {
                 .withFallback(server.withOnlyPath("journal-dispatcher"))
                 .withFallback(server.withOnlyPath("applier-dispatcher"));
         Map<String, Object> added = new HashMap<>(Map.of(section(node.settings().group()), three.root()));
-        added.put(section(RedoLog.folderOf(node.settings().group())), three.root());
+        added.put(section(REDO_LOG), three.root());
         added.put(
                 section(KEY_VALUE_SHARDS),
                 forAllShards(three, "applier-dispatcher").root());

@@ -112,6 +112,7 @@ final class ArchitectureTest {
                     "shard",
                     List.of(
                             "config",
+                            "journal",
                             "machine",
                             "startup",
                             "protocol",
@@ -125,7 +126,7 @@ final class ArchitectureTest {
             Map.entry("persistence.machine", List.of("machine", "store", "typed")),
             Map.entry("typed", List.of("client", "kv", "lock", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "protocol.reply", "typed")),
-            Map.entry("show", List.of("client", "config", "kv", "lock", "protocol", "typed")),
+            Map.entry("show", List.of("client", "config", "coordination", "kv", "lock", "protocol", "typed")),
             Map.entry(
                     "cli",
                     List.of(
