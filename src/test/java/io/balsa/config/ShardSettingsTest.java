@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.NamedMachines;
+import io.balsa.machine.StateMachine;
 import io.balsa.model.ShardSet;
 import io.balsa.node.ConfiguredShards;
+import io.balsa.sim.cost.NoState;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +49,25 @@ final class ShardSettingsTest {
         assertThatThrownBy(() -> node(setting))
                 .isInstanceOf(BadConfigException.class)
                 .hasMessageContaining(advice);
+    }
+
+    @Test
+    void keyValuesOnDiskOrBesideAnotherMachineKeepTheirOwnApplier() {
+        assertThat(sharesApplier("", KeyValueMachine::new)).isTrue();
+        assertThat(sharesApplier("store.key-values = disk", KeyValueMachine::new))
+                .isFalse();
+        assertThat(sharesApplier(
+                        "", () -> NamedMachines.of(new KeyValueMachine()).with("own", new NoState())))
+                .isFalse();
+    }
+
+    private static boolean sharesApplier(String setting, Supplier<? extends StateMachine> machine) {
+        return new ConfiguredShards(node("shards.a.count = 2, " + setting), "there")
+                .with(Map.of("a", machine))
+                .declared()
+                .machines()
+                .get(new ShardSet("a", 2, 3))
+                .isOnlyKeyValuesOnHeap();
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.balsa.typed.TypedClient;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,30 @@ final class ShardedTestClusterIT {
                         .isEqualTo(new WorkQueue.Dead(id, "mail"));
             }
         }
+    }
+
+    @Test
+    void onlyShardsOfTheKeyValueStoreOnTheHeapShareAnApplierThread() {
+        try (TestCluster cluster = TestCluster.of(KeyValueMachine::new)
+                .nodes(1)
+                .shards("keys", 2, KeyValueMachine::new)
+                .shards("wallets", 2, Wallets::new)
+                .start()) {
+            cluster.awaitApplied();
+            Thread shared = applier(cluster, "keys-0", KeyValueMachine.class);
+
+            assertThat(applier(cluster, "keys-1", KeyValueMachine.class)).isSameAs(shared);
+            assertThat(List.of(
+                            shared,
+                            cluster.leader().inspect(KeyValueMachine.class, main -> Thread.currentThread()),
+                            applier(cluster, "wallets-0", Wallets.class),
+                            applier(cluster, "wallets-1", Wallets.class)))
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    private static Thread applier(TestCluster cluster, String shard, Class<? extends StateMachine> type) {
+        return cluster.leader(shard).inspect(shard, type, machine -> Thread.currentThread());
     }
 
     @Test
