@@ -37,6 +37,9 @@ final class BusyShards implements Callable<Integer> {
     @Option(names = "--against", paramLabel = "DIR", description = "The folder of another distribution; repeatable.")
     private List<Path> others = List.of();
 
+    @Option(names = "--embedded", description = "Puts a user's state machine beside each shard's key-value store.")
+    private boolean embedded;
+
     @Option(names = "--warmup", paramLabel = "S", description = "Seconds of load for each cluster; default: 60.")
     private int warmup = 60;
 
@@ -53,9 +56,9 @@ final class BusyShards implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         check();
-        List<ShardedLoad> clusters = new ArrayList<>(List.of(warm(ShardedLoad.standalone(3, shards, ""))));
+        List<ShardedLoad> clusters = new ArrayList<>(List.of(warm(startOwn())));
         for (Path other : others) {
-            clusters.add(warm(ShardedLoad.standalone(other.toAbsolutePath(), 3, shards, "")));
+            clusters.add(warm(start(other.toAbsolutePath())));
         }
         for (int turn = 1; turn <= turns; turn++) {
             for (ShardedLoad cluster : clusters) {
@@ -79,6 +82,14 @@ final class BusyShards implements Callable<Integer> {
         if (!others.stream().allMatch(other -> Files.exists(other.resolve("bin/node.sh")))) {
             throw new LocalFailure("--against needs a folder with bin/node.sh");
         }
+    }
+
+    private ShardedLoad startOwn() throws IOException, LocalFailure {
+        return embedded ? ShardedLoad.embedded(3, shards, "") : ShardedLoad.standalone(3, shards, "");
+    }
+
+    private ShardedLoad start(Path home) throws IOException, LocalFailure {
+        return embedded ? ShardedLoad.embedded(home, 3, shards) : ShardedLoad.standalone(home, 3, shards, "");
     }
 
     private ShardedLoad warm(ShardedLoad cluster) throws IOException, LocalFailure {

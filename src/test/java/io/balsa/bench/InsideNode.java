@@ -9,6 +9,7 @@ import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.sim.cost.NoState;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
@@ -42,6 +43,17 @@ final class InsideNode {
 
     /** Uses the options of {@code bin/node.sh}. */
     static NodeCommandLine launch(Path home, String javaOpts) {
+        return launch(home, System.getProperty("java.class.path"), javaOpts);
+    }
+
+    /** Does the same with the jars of a distribution. */
+    static NodeCommandLine launchFrom(Path distribution, String javaOpts) {
+        String ownClasses = Path.of(System.getProperty("bench.home"), "target/tests/test-classes")
+                .toString();
+        return launch(distribution, distribution.resolve("lib") + "/*" + File.pathSeparator + ownClasses, javaOpts);
+    }
+
+    private static NodeCommandLine launch(Path home, String classPath, String javaOpts) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + home.resolve("bin/jvm-node.options"),
@@ -52,7 +64,7 @@ final class InsideNode {
         Stream.of((javaOpts + " " + given).split(" ", -1))
                 .filter(flag -> !flag.isBlank())
                 .forEach(command::add);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), InsideNode.class.getName()));
+        command.addAll(List.of("-cp", classPath, InsideNode.class.getName()));
         return new NodeCommandLine(command, "");
     }
 

@@ -68,6 +68,12 @@ final class ShardedLoad {
                 nodes, shards, InsideNode.launch(home(), HEAP + flags + " -D" + InsideNode.SHARDS + "=" + shards));
     }
 
+    /** Does the same with another distribution. */
+    static ShardedLoad embedded(Path home, int nodes, int shards) throws IOException, LocalFailure {
+        return new ShardedLoad(
+                nodes, shards, InsideNode.launchFrom(home, HEAP + "-D" + InsideNode.SHARDS + "=" + shards));
+    }
+
     /** Starts nodes with {@code bin/node.sh}, which uses the class archive if there is one. */
     static ShardedLoad standalone(int nodes, int shards, String flags) throws IOException, LocalFailure {
         return standalone(home(), nodes, shards, flags);
