@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -118,23 +117,22 @@ public record JsonShards(PerShard<JsonClient> shards) {
     public CompletionStage<List<Event<byte[]>>> events(
             String reader, Bookmarks given, Duration wait, ShardWaits waits) {
         Bookmarks after = fitted(given, shards);
-        IntFunction<CompletionStage<List<Event<byte[]>>>> waiting =
-                shard -> shards.get(shard).readers(!wait.isZero()).read(reader, after.in(shard), wait);
         if (shards.set().isEmpty()) {
-            return waiting.apply(0);
+            return shards.get(0).readers(!wait.isZero()).read(reader, after.in(0), wait);
         }
-        String subject = shards.get(0).name().orElse("") + "/" + reader;
-        return events(reader, after)
-                .thenCompose(found -> !found.isEmpty() || wait.isZero()
-                        ? CompletableFuture.completedFuture(found)
-                        : waits.any(
-                                        subject,
-                                        after.all().stream()
-                                                .map(Bookmark::position)
-                                                .toList(),
-                                        wait,
-                                        waiting::apply)
-                                .thenCompose(news -> events(reader, after)));
+        ShardWaits.Source<Event<byte[]>> source = new ShardWaits.Source<>() {
+            @Override
+            public CompletionStage<List<Event<byte[]>>> read() {
+                return events(reader, after);
+            }
+
+            @Override
+            public CompletionStage<?> await(int shard, Duration time) {
+                return shards.get(shard).readers(true).read(reader, after.in(shard), time);
+            }
+        };
+        List<Long> positions = after.all().stream().map(Bookmark::position).toList();
+        return waits.next(shards.get(0).name().orElse("") + "/" + reader, positions, wait, source);
     }
 
     /** Returns a bookmark for each group. */
