@@ -12,7 +12,7 @@ public final class TunnelReader {
     private static final int OPCODE = 0x0F;
     private static final int RESERVED = 0x70;
     private static final int LENGTH = 0x7F;
-    private static final int SHORTEST_HEAD = 2;
+    private static final int SHORTEST_HEAD = WebSocket.SHORTEST_HEAD;
 
     private final boolean ofClient;
     private final Receiver receiver;

@@ -7,7 +7,6 @@ import io.balsa.model.ByteWriter;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +51,8 @@ public final class WebSocket {
     /** The largest payload of one WebSocket message. Proxies limit the size of a message, some to 64 KiB. */
     private static final int LONGEST_MESSAGE = 32 * 1024 - 8;
 
-    private static final int LONGEST_HEAD = 8;
+    static final int SHORTEST_HEAD = 2;
+
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
     private WebSocket() {}
@@ -89,8 +89,7 @@ public final class WebSocket {
     }
 
     private static byte[] messages(int opcode, ByteBuffer payload, Optional<IntSupplier> masks) {
-        ByteBuffer out =
-                ByteBuffer.allocate(payload.remaining() + (payload.remaining() / LONGEST_MESSAGE + 1) * LONGEST_HEAD);
+        ByteBuffer out = ByteBuffer.allocate(encodedSize(payload.remaining(), masks.isPresent()));
         int masked = masks.isPresent() ? MASKED : 0;
         do {
             int length = Math.min(payload.remaining(), LONGEST_MESSAGE);
@@ -108,7 +107,15 @@ public final class WebSocket {
             applyMask(mask, out.array(), start, length);
             out.position(start + length);
         } while (payload.hasRemaining());
-        return out.hasRemaining() ? Arrays.copyOf(out.array(), out.position()) : out.array();
+        return out.array();
+    }
+
+    /** Returns the size of the messages for a payload. An empty payload is one message. */
+    private static int encodedSize(int payload, boolean masked) {
+        int before = Math.max(0, payload - 1) / LONGEST_MESSAGE;
+        int last = payload - before * LONGEST_MESSAGE;
+        int longHeads = last >= TWO_BYTES ? before + 1 : before;
+        return payload + (before + 1) * (SHORTEST_HEAD + (masked ? Integer.BYTES : 0)) + longHeads * Short.BYTES;
     }
 
     /** Masks or unmasks bytes in place. Returns the mask for the bytes after them. */

@@ -15,6 +15,7 @@ import java.util.function.IntSupplier;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class FrameFormatTest {
@@ -35,6 +36,20 @@ final class FrameFormatTest {
     }
 
     /** Clients and nodes of different versions meet, so these bytes may only get more fields at the end of a frame. */
+    @ParameterizedTest
+    @CsvSource({
+        "0, 2, 6",
+        "125, 127, 131",
+        "126, 130, 134",
+        "32760, 32764, 32768",
+        "32761, 32767, 32775",
+        "32886, 32894, 32902"
+    })
+    void messagesHaveNoSpareByteAtTheBordersOfTheirLengths(int payload, int plain, int masked) {
+        assertThat(WebSocket.pong(new byte[payload], NO_MASK)).hasSize(plain);
+        assertThat(WebSocket.pong(new byte[payload], MASK)).hasSize(masked);
+    }
+
     @Test
     void theFormatIsKept() {
         assertThat(checksum(WebSocket.encode(SampleFrames.ofClient(), NO_MASK))).isEqualTo(2596728905L);
