@@ -11,6 +11,9 @@ import java.util.zip.CheckedInputStream;
 /** Reads what {@link SnapshotOutput} has written, and no byte after it. */
 @InternalApi
 public final class SnapshotInput extends DataInputStream {
+    /** Up to this length, a value is read straight into its array, although the length may be damaged. */
+    private static final int TRUSTED_LENGTH = 4 << 20;
+
     private final String machine;
 
     /**
@@ -22,16 +25,17 @@ public final class SnapshotInput extends DataInputStream {
     }
 
     /**
-     * Reads bytes that follow their length. It allocates memory only for bytes that exist, even if a damaged length is
-     * very large.
+     * Reads bytes that follow their length. A damaged length that is very large takes memory only for bytes that
+     * exist.
      */
     public byte[] readWithLength() throws IOException {
         int length = readInt();
         if (length < 0) {
             throw damaged("a length of " + length);
         }
-        byte[] bytes = readNBytes(length);
-        if (bytes.length < length) {
+        byte[] bytes = length <= TRUSTED_LENGTH ? new byte[length] : readNBytes(length);
+        int read = length <= TRUSTED_LENGTH ? readNBytes(bytes, 0, length) : bytes.length;
+        if (read < length) {
             throw new EOFException("the snapshot of the " + machine + " ends too early");
         }
         return bytes;
