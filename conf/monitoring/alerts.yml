@@ -1,5 +1,6 @@
-# Alerts for Prometheus: name this file under rule_files. What each one means, and what to do, is in
-# src/site/markdown/metrics.md and monitoring.md; client.sh diagnose says which node it is.
+# Alerts for Prometheus: name this file under rule_files. What each one means, and what to do, is under Alarms in
+# monitoring.md of the manual; client.sh diagnose says which node it is. That table is generated: an alert is in the row
+# of the alarm that it watches, or of its comment "finding:", or has a row of its own with its comment "manual:".
 # If your targets have a label group or cluster, Prometheus renames that of Balsa to exported_group or exported_cluster.
 groups:
   - name: balsa
@@ -10,6 +11,7 @@ groups:
       # 3. the pods of a StatefulSet that reported within a day, whatever their job: pods that are gone are no targets;
       # 4. that there is no target at all.
       - alert: BalsaClusterDown
+        # finding: no-quorum
         expr: >-
           max by (job, namespace, app, cluster) (up{job="balsa"}) == 0
           or
@@ -32,6 +34,7 @@ groups:
           summary: "No node of cluster {{ or $labels.cluster $labels.job \"balsa\" }} answers"
           description: "Nothing is read or written. Start the nodes; see their logs for why they ended."
       - alert: BalsaNoLeader
+        # finding: no-leader
         expr: sum by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_leader) == 0
         for: 10s
         labels: {severity: critical}
@@ -39,6 +42,7 @@ groups:
           summary: "No node leads group {{ or $labels.exported_group $labels.group }} of cluster {{ $labels.cluster }}"
           description: "Nothing is committed until a majority of the nodes runs. Run: client.sh diagnose."
       - alert: BalsaShardWithoutLeader
+        # finding: no-leader
         expr: min by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_shards_leaderless) > 0
         for: 30s
         labels: {severity: critical}
@@ -46,6 +50,7 @@ groups:
           summary: "{{ $value }} shards of cluster {{ $labels.cluster }} have no leader"
           description: "Their keys cannot be used. Run: client.sh shard list."
       - alert: BalsaShardLacksReplicas
+        # finding: shard-placement
         expr: min by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_shards_underplaced) > 0
         for: 5m
         labels: {severity: warning}
@@ -67,6 +72,7 @@ groups:
           summary: "{{ $labels.instance }} keeps the folder of a shard that has moved away"
           description: "It takes disk space until you delete it. Run: client.sh diagnose."
       - alert: BalsaReaderBehind
+        # finding: reader-behind
         expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group, machine, reader) (raft_reader_lag_seconds) > 900
         for: 5m
         labels: {severity: warning}
@@ -102,6 +108,7 @@ groups:
           summary: "The clock of {{ $labels.instance }} differs from the date of its cluster"
           description: "With a second wrong clock, timers may fire at the wrong date. Run: client.sh diagnose."
       - alert: BalsaLeaderUnknown
+        # manual: The node has no contact with a leader. See `cut-off` and `no-leader`.
         expr: raft_leader_known == 0
         for: 30s
         labels: {severity: warning}
@@ -111,6 +118,7 @@ groups:
       # The second part finds pods by the label that the Helm chart gives them. The third finds a member whose pod is no
       # target, by the leader's report.
       - alert: BalsaNodeDown
+        # finding: node-down
         expr: >-
           up{job="balsa"} == 0
           or
@@ -125,6 +133,7 @@ groups:
           summary: "{{ or $labels.pod $labels.instance }} does not answer"
           description: "Start it. If a majority is down, the cluster accepts no commands."
       - alert: BalsaDiskFull
+        # finding: disk-full
         expr: raft_storage_full == 1
         labels: {severity: critical}
         annotations:
@@ -158,6 +167,7 @@ groups:
           description: "It takes no entries. Free space in its raft.data-dir. The node continues by itself."
       # A node may be refilled between two scrapes, so this lasts for an hour after its count has changed.
       - alert: BalsaStoreDamaged
+        # manual: The node found [a damaged file](monitoring.md#a-damaged-file) within the last hour. Check its disk.
         expr: raft_store_damages > 0 unless raft_store_damages == raft_store_damages offset 1h
         labels: {severity: warning}
         annotations:
@@ -240,18 +250,23 @@ groups:
           summary: "{{ $labels.instance }} refuses a changed file with keys or tokens"
           description: "It uses the old content, and would not start again. Run: client.sh diagnose."
       - alert: BalsaLogHangs
+        # manual: [Logging](monitoring.md#a-log-that-hangs) has been blocked for 30 s. Repair what reads or stores the
+        # manual: log.
         expr: raft_logging_blocked_seconds > 30
         labels: {severity: warning}
         annotations:
           summary: "The log of {{ $labels.instance }} takes no lines"
           description: "The node goes on, and will drop lines. Repair what reads or stores its log."
       - alert: BalsaAuditLinesDropped
+        # manual: The [audit log](security.md#the-audit-log) has lost lines within the last hour. Repair what reads or
+        # manual: stores it.
         expr: increase(raft_logging_dropped_lines_total{kind="audit"}[1h]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has dropped lines of its audit log"
           description: "Administrative requests were not recorded. Repair what reads or stores its log."
       - alert: BalsaSlowDisk
+        # finding: slow-disk
         expr: >-
           sum by (job, namespace, instance, cluster, group, exported_cluster, exported_group) (rate(raft_sync_seconds_sum[5m]))
           / sum by (job, namespace, instance, cluster, group, exported_cluster, exported_group) (rate(raft_sync_seconds_count[5m])) > 0.1
@@ -261,12 +276,14 @@ groups:
           summary: "Syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }} (group {{ or $labels.exported_group $labels.group }})"
           description: "Check what else uses that disk. If a majority has slow disks, every command is slow."
       - alert: BalsaManyElections
+        # manual: [Elections repeat](troubleshooting.md#repeated-elections). Look for pauses, and check the network.
         expr: sum by (job, namespace, instance, cluster, group, exported_cluster, exported_group) (increase(raft_elections_total{outcome="started"}[10m])) > 3
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} starts one election after another (group {{ or $labels.exported_group $labels.group }})"
           description: "Nodes do not hear each other, or raft.election-timeout is too short for this network."
       - alert: BalsaFollowerLags
+        # finding: lagging
         expr: raft_peer_lag_entries > 100000
         for: 1m
         labels: {severity: warning}
@@ -274,6 +291,7 @@ groups:
           summary: "{{ $labels.peer }} is {{ $value }} entries behind (group {{ or $labels.exported_group $labels.group }})"
           description: "Its disk or its network is too slow, or it is down. Watch: client.sh --group {{ or $labels.exported_group $labels.group }} replication."
       - alert: BalsaApplyLags
+        # finding: apply-lag
         expr: raft_apply_lag_entries > 10000
         for: 1m
         labels: {severity: warning}
@@ -282,6 +300,7 @@ groups:
           description: "It applies more slowly than the cluster commits; reads there are late or refused."
       # More than the size of the tables, but at least 1 GiB and at most 32 GiB.
       - alert: BalsaCompactionLags
+        # finding: compaction-lag
         expr: raft_store_compaction_bytes > clamp(raft_store_table_bytes, 2 ^ 30, 2 ^ 35)
         for: 15m
         labels: {severity: warning}
@@ -289,6 +308,7 @@ groups:
           summary: "The engine of {{ $labels.instance }} is far behind with rewriting its files (group {{ or $labels.exported_group $labels.group }})"
           description: "Writes will slow down. Write less, or give it a faster disk or more raft.store.memory."
       - alert: BalsaHeartbeatsLate
+        # manual: The leader or the network stalls. Look for a busy host, JVM pauses, or packet loss.
         expr: rate(raft_heartbeats_late_total[5m]) > 0.1
         for: 5m
         labels: {severity: warning}
@@ -296,6 +316,7 @@ groups:
           summary: "{{ $labels.instance }} nearly lost its leader several times (group {{ or $labels.exported_group $labels.group }})"
           description: "The leader or the network stalls: a busy machine, long pauses of the JVM, a lossy link."
       - alert: BalsaShortOfCpu
+        # finding: short-of-cpu
         expr: rate(raft_processor_checks_late_total[2m]) / rate(raft_processor_checks_total[2m]) >= 0.2
         for: 5m
         labels: {severity: warning}

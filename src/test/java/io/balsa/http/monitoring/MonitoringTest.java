@@ -27,8 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MonitoringTest {
     private static final Path FOLDER = Path.of("conf/monitoring");
     private static final Pattern METER = Pattern.compile("\\braft_[a-z_]+");
-    private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");
-    private static final Pattern ROW = Pattern.compile("\\| `(Balsa\\w+)` \\|");
 
     @ParameterizedTest
     @ValueSource(strings = {"alerts.yml", "grafana-dashboard.json"})
@@ -48,13 +46,6 @@ final class MonitoringTest {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         ShardMeters unused = new ShardMeters(new ConfiguredShards(node, "").orKeyValues(), registry);
         return registry.scrape();
-    }
-
-    @Test
-    void everyAlertIsExplainedAndNoOther() throws IOException {
-        assertThat(matches(ROW, Files.readString(Path.of("src/site/markdown/metrics.md"))))
-                .isNotEmpty()
-                .isEqualTo(found(ALERT, "alerts.yml"));
     }
 
     @Test
@@ -83,11 +74,7 @@ final class MonitoringTest {
     }
 
     private static Set<String> found(Pattern pattern, String file) throws IOException {
-        return matches(pattern, Files.readString(FOLDER.resolve(file)));
-    }
-
-    private static Set<String> matches(Pattern pattern, String text) {
-        return pattern.matcher(text)
+        return pattern.matcher(Files.readString(FOLDER.resolve(file)))
                 .results()
                 .map(MatchResult::group)
                 .map(found -> pattern.matcher(found).replaceAll(pattern == METER ? "$0" : "$1"))
