@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No node of cluster {{ or $labels.cluster $labels.job \"balsa\" }} answers"
-          description: "Nothing is read or written. Start the nodes; see their logs for why they ended."
+          description: "Nothing is read or written. Start the nodes; see their logs for why they exited."
       - alert: BalsaNoLeader
         # finding: no-leader
         expr: sum by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_leader) == 0
@@ -138,7 +138,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} has no room for more of the log"
-          description: "Free space in its raft.data-dir. The node continues by itself."
+          description: "Free space in its raft.data-dir. The node resumes automatically."
       - alert: BalsaFolderLost
         expr: raft_alarm{alarm="folder-lost"} == 1
         labels: {severity: critical}
@@ -164,7 +164,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} has too little room for the state on disk"
-          description: "It takes no entries. Free space in its raft.data-dir. The node continues by itself."
+          description: "It takes no entries. Free space in its raft.data-dir. The node resumes automatically."
       # A node may be refilled between two scrapes, so this lasts for an hour after its count has changed.
       - alert: BalsaStoreDamaged
         # manual: The node found [a damaged file](monitoring.md#a-damaged-file) within the last hour. Check its disk.
@@ -234,7 +234,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A certificate that {{ $labels.instance }} depends on expires soon"
-          description: "Renew it. Run client.sh diagnose to see which one it is, and when it ends."
+          description: "Renew it. Run client.sh diagnose to see which one it is, and when it expires."
       - alert: BalsaCertificateExpired
         expr: raft_alarm{alarm="certificate-expired"} == 1
         labels: {severity: critical}
@@ -256,7 +256,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The log of {{ $labels.instance }} takes no lines"
-          description: "The node goes on, and will drop lines. Repair what reads or stores its log."
+          description: "The node keeps serving, and will drop lines. Repair what reads or stores its log."
       - alert: BalsaAuditLinesDropped
         # manual: The [audit log](security.md#the-audit-log) has lost lines within the last hour. Repair what reads or
         # manual: stores it.
@@ -305,7 +305,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "The engine of {{ $labels.instance }} is far behind with rewriting its files (group {{ or $labels.exported_group $labels.group }})"
+          summary: "RocksDB on {{ $labels.instance }} is far behind with rewriting its files (group {{ or $labels.exported_group $labels.group }})"
           description: "Writes will slow down. Write less, or give it a faster disk or more raft.store.memory."
       - alert: BalsaHeartbeatsLate
         # manual: The leader or the network stalls. Look for a busy host, JVM pauses, or packet loss.
@@ -314,12 +314,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} nearly lost its leader several times (group {{ or $labels.exported_group $labels.group }})"
-          description: "The leader or the network stalls: a busy machine, long pauses of the JVM, a lossy link."
+          description: "The leader or the network stalls: a busy host, long pauses of the JVM, a lossy link."
       - alert: BalsaShortOfCpu
         # finding: short-of-cpu
         expr: rate(raft_processor_checks_late_total[2m]) / rate(raft_processor_checks_total[2m]) >= 0.2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is short of processor time"
-          description: "Raise its CPU limit, or move other programs off its machine. If its heap is nearly full, give it more."
+          summary: "{{ $labels.instance }} is short of CPU"
+          description: "Raise its CPU limit, or move other programs off its host. If its heap is nearly full, give it more."

@@ -23,7 +23,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No node of cluster {{ or $labels.cluster $labels.job \"balsa\" }} answers"
-          description: "Nothing is read or written. Start the nodes; see their logs for why they ended."
+          description: "Nothing is read or written. Start the nodes; see their logs for why they exited."
       - alert: BalsaNoLeader
         expr: sum by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_leader) == 0
         for: 10s
@@ -120,7 +120,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} has no room for more of the log"
-          description: "Free space in its raft.data-dir. The node continues by itself."
+          description: "Free space in its raft.data-dir. The node resumes automatically."
       - alert: BalsaFolderLost
         expr: raft_alarm{alarm="folder-lost"} == 1
         labels: {severity: critical}
@@ -146,7 +146,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} has too little room for the state on disk"
-          description: "It takes no entries. Free space in its raft.data-dir. The node continues by itself."
+          description: "It takes no entries. Free space in its raft.data-dir. The node resumes automatically."
       - alert: BalsaStoreDamaged
         expr: raft_store_damages > 0 unless raft_store_damages == raft_store_damages offset 1h
         labels: {severity: warning}
@@ -214,7 +214,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A certificate that {{ $labels.instance }} depends on expires soon"
-          description: "Renew it. Run client.sh diagnose to see which one it is, and when it ends."
+          description: "Renew it. Run client.sh diagnose to see which one it is, and when it expires."
       - alert: BalsaCertificateExpired
         expr: raft_alarm{alarm="certificate-expired"} == 1
         labels: {severity: critical}
@@ -233,7 +233,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The log of {{ $labels.instance }} takes no lines"
-          description: "The node goes on, and will drop lines. Repair what reads or stores its log."
+          description: "The node keeps serving, and will drop lines. Repair what reads or stores its log."
       - alert: BalsaAuditLinesDropped
         expr: increase(raft_logging_dropped_lines_total{kind="audit"}[1h]) > 0
         labels: {severity: critical}
@@ -274,7 +274,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "The engine of {{ $labels.instance }} is far behind with rewriting its files (group {{ or $labels.exported_group $labels.group }})"
+          summary: "RocksDB on {{ $labels.instance }} is far behind with rewriting its files (group {{ or $labels.exported_group $labels.group }})"
           description: "Writes will slow down. Write less, or give it a faster disk or more raft.store.memory."
       - alert: BalsaHeartbeatsLate
         expr: rate(raft_heartbeats_late_total[5m]) > 0.1
@@ -282,11 +282,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} nearly lost its leader several times (group {{ or $labels.exported_group $labels.group }})"
-          description: "The leader or the network stalls: a busy machine, long pauses of the JVM, a lossy link."
+          description: "The leader or the network stalls: a busy host, long pauses of the JVM, a lossy link."
       - alert: BalsaShortOfCpu
         expr: rate(raft_processor_checks_late_total[2m]) / rate(raft_processor_checks_total[2m]) >= 0.2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is short of processor time"
-          description: "Raise its CPU limit, or move other programs off its machine. If its heap is nearly full, give it more."
+          summary: "{{ $labels.instance }} is short of CPU"
+          description: "Raise its CPU limit, or move other programs off its host. If its heap is nearly full, give it more."

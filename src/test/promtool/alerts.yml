@@ -40,7 +40,7 @@ tests:
           - exp_labels: {severity: critical, job: balsa, cluster: b}
             exp_annotations:
               summary: No node of cluster b answers
-              description: Nothing is read or written. Start the nodes; see their logs for why they ended.
+              description: Nothing is read or written. Start the nodes; see their logs for why they exited.
 
   - name: one node of three that is down, or a cluster that is no target any more, is no cluster that is down
     interval: 1m
@@ -214,7 +214,7 @@ tests:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a1, alarm: store-full}
             exp_annotations:
               summary: 'The disk of a1 has too little room for the state on disk'
-              description: 'It takes no entries. Free space in its raft.data-dir. The node continues by itself.'
+              description: 'It takes no entries. Free space in its raft.data-dir. The node resumes automatically.'
       - {eval_time: 18m, alertname: BalsaStoreFull, exp_alerts: []}
       - {eval_time: 8m, alertname: BalsaStoreDamaged, exp_alerts: []}
       - eval_time: 60m
@@ -238,7 +238,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, cluster: a, group: main, instance: a1}
             exp_annotations:
-              summary: 'The engine of a1 is far behind with rewriting its files (group main)'
+              summary: 'RocksDB on a1 is far behind with rewriting its files (group main)'
               description: 'Writes will slow down. Write less, or give it a faster disk or more raft.store.memory.'
       - {eval_time: 38m, alertname: BalsaCompactionLags, exp_alerts: []}
 
@@ -256,7 +256,7 @@ tests:
           - exp_labels: {severity: warning, job: balsa, instance: a1, alarm: certificate-expiring}
             exp_annotations:
               summary: 'A certificate that a1 depends on expires soon'
-              description: "Renew it. Run client.sh diagnose to see which one it is, and when it ends."
+              description: "Renew it. Run client.sh diagnose to see which one it is, and when it expires."
       - {eval_time: 6m, alertname: BalsaReloadRefused, exp_alerts: []}
       - eval_time: 8m
         alertname: BalsaReloadRefused
@@ -288,7 +288,7 @@ tests:
           - exp_labels: {severity: warning, job: balsa, instance: a1}
             exp_annotations:
               summary: 'The log of a1 takes no lines'
-              description: "The node goes on, and will drop lines. Repair what reads or stores its log."
+              description: "The node keeps serving, and will drop lines. Repair what reads or stores its log."
       - {eval_time: 5m, alertname: BalsaAuditLinesDropped, exp_alerts: []}
       - eval_time: 9m
         alertname: BalsaAuditLinesDropped
@@ -298,7 +298,7 @@ tests:
               summary: 'a1 has dropped lines of its audit log'
               description: "Administrative requests were not recorded. Repair what reads or stores its log."
 
-  - name: a node whose timers are often late is short of processor time, and one with a few late ones is not
+  - name: a node whose timers are often late is short of CPU, and one with a few late ones is not
     interval: 15s
     input_series:
       - {series: 'raft_processor_checks_total{job="balsa",instance="a1"}', values: '0+70x40'}
@@ -312,8 +312,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, instance: a1}
             exp_annotations:
-              summary: 'a1 is short of processor time'
-              description: 'Raise its CPU limit, or move other programs off its machine. If its heap is nearly full, give it more.'
+              summary: 'a1 is short of CPU'
+              description: 'Raise its CPU limit, or move other programs off its host. If its heap is nearly full, give it more.'
 
   - name: pods that are gone are found for each cluster, also with the same id in another namespace or StatefulSet
     interval: 1m
@@ -332,7 +332,7 @@ tests:
           - exp_labels: {severity: critical, job: balsa, namespace: x, app: a, cluster: c}
             exp_annotations:
               summary: No node of cluster c answers
-              description: Nothing is read or written. Start the nodes; see their logs for why they ended.
+              description: Nothing is read or written. Start the nodes; see their logs for why they exited.
       - eval_time: 5m
         alertname: BalsaNoLeader
         exp_alerts:
@@ -361,7 +361,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: No node of cluster balsa answers
-              description: Nothing is read or written. Start the nodes; see their logs for why they ended.
+              description: Nothing is read or written. Start the nodes; see their logs for why they exited.
 
   - name: pods that Prometheus finds by their annotations have another job
     interval: 1m

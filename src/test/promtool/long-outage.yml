@@ -18,5 +18,5 @@ tests:
           - exp_labels: {severity: critical, job: balsa, cluster: b}
             exp_annotations:
               summary: No node of cluster b answers
-              description: Nothing is read or written. Start the nodes; see their logs for why they ended.
+              description: Nothing is read or written. Start the nodes; see their logs for why they exited.
       - {eval_time: 29h, alertname: BalsaClusterDown, exp_alerts: *down}

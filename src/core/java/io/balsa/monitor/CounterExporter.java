@@ -79,7 +79,7 @@ final class CounterExporter {
 
     private static void registerTimers(TimerDelays timers, MeterRegistry registry, Tags tags) {
         FunctionCounter.builder("raft.processor.checks", timers, all -> (double) all.count())
-                .description("Timers by which the node checks whether it gets processor time; five a second")
+                .description("Timers by which the node checks whether it gets CPU time; five a second")
                 .tags(tags)
                 .register(registry);
         FunctionCounter.builder("raft.processor.checks.late", timers, all -> (double) all.lateCount())

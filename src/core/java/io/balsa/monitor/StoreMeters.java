@@ -26,9 +26,9 @@ final class StoreMeters {
                 "raft.store.quota.bytes",
                 "The quota on disk of the group, which may share it; 0 for none",
                 StoreStatus::quotaBytes);
-        gauge("raft.store.table.bytes", "Size of the engine's tables on this node", StoreStatus::tableBytes);
-        gauge("raft.store.memory.bytes", "Memory of the engine's caches and buffers", StoreStatus::memoryBytes);
-        gauge("raft.store.compaction.bytes", "What the engine has yet to rewrite", StoreStatus::compactionBytes);
+        gauge("raft.store.table.bytes", "Size of RocksDB's tables on this node", StoreStatus::tableBytes);
+        gauge("raft.store.memory.bytes", "Memory of RocksDB's caches and buffers", StoreStatus::memoryBytes);
+        gauge("raft.store.compaction.bytes", "What RocksDB has yet to rewrite", StoreStatus::compactionBytes);
         gauge("raft.store.key.values", "1 if the node has the key-value store on disk", now -> now.keyValues() ? 1 : 0);
         gauge(
                 "raft.store.damages",

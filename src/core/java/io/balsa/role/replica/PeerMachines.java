@@ -171,7 +171,7 @@ final class PeerMachines {
                 Alarm.MACHINES_DIFFER,
                 true,
                 String.join("; ", problems),
-                "start all nodes with the same machines, as raft.state-machine and raft.machines name them");
+                "start all nodes with the same state machines, as raft.state-machine and raft.machines name them");
     }
 
     /** Other records are only a warning: their bytes may be the same, and the digests show it if they are not. */

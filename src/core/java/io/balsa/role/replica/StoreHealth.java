@@ -108,7 +108,7 @@ final class StoreHealth {
         return Optional.of(new Alarm(
                 Alarm.SNAPSHOT_REFUSED,
                 false,
-                node.id() + " keeps its whole log, because the state of the machine " + unreadableMachine
+                node.id() + " keeps its whole log, because the state machine " + unreadableMachine
                         + " would not come back from a snapshot",
                 "the log of the node names the field: replace its value, or mark it as transient if it is a cache"));
     }

@@ -49,7 +49,7 @@ final class HostChecks {
                             Kind.DISK_FULL,
                             id,
                             "its disk has no room for more of the log",
-                            "free space in its raft.data-dir; it continues by itself")
+                            "free space in its raft.data-dir; it then resumes automatically")
                     .since(condition.fullMillis()));
         }
         long limit = thresholds.sync().toNanos() / 1000;
@@ -98,7 +98,8 @@ final class HostChecks {
                                         String.format(Locale.ROOT, "%.1f", Math.abs(ahead) / 1000.0),
                                         ahead > 0 ? "ahead of" : "behind"),
                         "set it by NTP (chronyc tracking);"
-                                + " state machines get their dates from the clocks of the voters"));
+                                + " state machines get their dates from the clocks of the voters,"
+                                + " and timers fire by those dates"));
             }
         });
     }

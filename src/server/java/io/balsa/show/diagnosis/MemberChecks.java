@@ -213,7 +213,7 @@ final class MemberChecks {
         findings.add(Finding.of(
                 Kind.NOT_A_MEMBER,
                 node.id(),
-                "it runs and is no member",
+                "it is running, but is not a member",
                 unlessShard("client.sh member add " + node.id() + " " + node.address() + ", or stop it")));
     }
 

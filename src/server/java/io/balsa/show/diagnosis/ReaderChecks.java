@@ -73,8 +73,8 @@ public final class ReaderChecks {
     static List<Finding> check(String group, Optional<String> machine, Readers list, long quota) {
         boolean isLarge = list.bytes() >= quota / PARTS_OF_QUOTA;
         String option = machine.map(name -> " --machine " + name).orElse("");
-        String kept =
-                machine.orElse("the main machine") + " keeps " + list.kept() + " events in " + list.bytes() + " bytes";
+        String kept = machine.orElse("the main state machine") + " keeps " + list.kept() + " events in " + list.bytes()
+                + " bytes";
         if (list.readers().isEmpty()) {
             return isLarge && list.kept() > 0
                     ? List.of(finding(

@@ -56,7 +56,7 @@ final class StoreChecks {
         return Finding.of(
                 Kind.COMPACTION_LAG,
                 node,
-                "its engine has yet to rewrite " + RefusedCommand.size(store.compactionBytes()) + ", with tables of "
+                "its RocksDB has yet to rewrite " + RefusedCommand.size(store.compactionBytes()) + ", with tables of "
                         + RefusedCommand.size(store.tableBytes()),
                 "write less, or give it a faster disk or more raft.store.memory, before writes slow down");
     }

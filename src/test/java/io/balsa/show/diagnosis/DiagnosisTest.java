@@ -104,7 +104,7 @@ final class DiagnosisTest {
         listening.addAll(List.of("a1", "a2"));
 
         assertThat(found()).containsExactly(Kind.NO_QUORUM, Kind.NODE_DOWN, Kind.NO_ANSWER, Kind.NO_ANSWER);
-        assertThat(only(Kind.NO_QUORUM).next()).contains("processor time").doesNotContain("start the");
+        assertThat(only(Kind.NO_QUORUM).next()).contains("short of CPU").doesNotContain("start the");
     }
 
     @Test
@@ -217,7 +217,7 @@ final class DiagnosisTest {
         conditions.put("a2", condition("n2", "1.0", 90_000));
 
         assertThat(only(Kind.CLOCK_DRIFT).what()).isEqualTo("its clock is 90.0 s ahead of the others'");
-        assertThat(only(Kind.CLOCK_DRIFT).next()).contains("get their dates from the clocks");
+        assertThat(only(Kind.CLOCK_DRIFT).next()).contains("get their dates from the clocks", "timers fire");
         conditions.put("a2", condition("n2", "1.0", -900));
         assertThat(found()).isEmpty();
     }
