@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts the tests that the last .ci/run has executed, and names the classes in which some were skipped.
 
-Ends with 1 if a module has executed none, or if no test has run for a "Tested by" of decisions.md, unless
+Ends with 1 if a module has executed none, or if no test has run for a decision in tested-by.md, unless
 bin/soak.sh platforms runs its test.
 """
 import collections
@@ -31,11 +31,11 @@ def is_of_platforms(name):
 
 def untested(executed):
     """Yields the rules none of whose tests has run."""
-    text = (HOME / "src/site/markdown/decisions.md").read_text()
-    rules = re.findall(r"Tested by:.*?(?=\n\n|\n- |\Z)", text, re.S) or sys.exit("decisions.md has no Tested by")
+    text = (HOME / "src/test/tested-by.md").read_text()
+    rules = re.findall(r"^\| \d+ \|.*", text, re.M) or sys.exit("tested-by.md has no decisions")
     for rule in rules:
         if not any(executed[name] or is_of_platforms(name) for name in re.findall(r"`(\w+(?:Test|IT))\b", rule)):
-            yield " ".join(rule.split())
+            yield rule
 
 
 def main():
@@ -49,7 +49,7 @@ def main():
     print(f"{sum(executed.values())} tests executed in {len(executed)} classes")
     for name, count in sorted(skipped.items()):
         print(f"skipped: {count} in {name}")
-    faults = faults or [f"no test has run for this rule of decisions.md: {rule}" for rule in untested(executed)]
+    faults = faults or [f"no test has run for this decision of tested-by.md: {rule}" for rule in untested(executed)]
     sys.exit("\n".join(faults) or None)
 
 

@@ -20,10 +20,15 @@
  * stand in {@code Role}. What belongs to one role, such as a leader's {@code Progress} for each follower, is dropped
  * with it. What a server keeps is in {@code Node}: term and vote, log, commit index, clock and links.
  *
- * <p>The roles hold Raft, with one addition: they ask {@code Founding} whether the cluster is still being founded.
- * Whether a server's copy of the state is sound, how large it may grow and which code may apply it is the care of
- * {@code io.balsa.role.replica}, which they see only through {@code state.Replica}. Founding and joining a cluster are
- * in {@code io.balsa.role.discovery}. {@code Server} puts these together.
+ * <p>The roles hold Raft, and consult four additions, which {@code Server} puts together:
+ *
+ * <ul>
+ * <li>{@code discovery.Founding} says whether the cluster is still being bootstrapped.
+ * <li>The package {@code history} says whether a peer's log belongs to another history (decision 58).
+ * <li>{@code admission.Vouching} says whether pulses replace the heartbeats of an idle shard (decision 67).
+ * <li>{@code state.Replica} says whether this server may lead or answer, and what a leader should append. Behind it,
+ *     the package {@code replica} checks that the state is sound, how large it may grow, and which code may apply it.
+ * </ul>
  *
  * <p>The sub-packages do the work that the roles decide on. Each uses only those that are listed after it:
  *

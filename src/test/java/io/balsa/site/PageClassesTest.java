@@ -33,14 +33,17 @@ final class PageClassesTest {
     @CsvSource({
         "architecture.md, " + QUALIFIED,
         "decisions.md, " + QUALIFIED,
-        "decisions.md, " + TEST,
         "verification.md, " + TEST,
         "contributing.md, " + FILE,
-        "contributing.md, " + TEST,
-        "guarantees.md, " + TEST
+        "contributing.md, " + TEST
     })
     void everyNamedClassIsThere(String page, String name) throws IOException {
         assertAllExist(SitePages.read(page), name);
+    }
+
+    @Test
+    void everyTestOfAGuaranteeOrDecisionIsThere() throws IOException {
+        assertAllExist(Files.readString(TestedByTest.LIST), TEST);
     }
 
     @Test
