@@ -43,6 +43,9 @@ final class ExamplePagesTest {
         "coordination.md, CoordinationExampleTest, stages",
         "coordination.md, CoordinationExampleTest, readers",
         "low-level.md, ../it/pekko/ApplicationIT, observer",
+        "coming-from.md, MigrationRecipes, alter",
+        "coming-from.md, MigrationRecipes, latch",
+        "coming-from.md, MigrationRecipes, both",
         "coordination.md, Invoices, storage",
         "coordination.md, CoordinationExampleTest, shedlock"
     })
