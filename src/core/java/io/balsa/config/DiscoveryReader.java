@@ -50,12 +50,12 @@ final class DiscoveryReader {
     private void checkCount(int count, boolean allowJoin) {
         if (count == 0) {
             configReader.addProblem(
-                    COUNT, COUNT + "  is missing. Set it to the number of nodes that found the cluster, such as 3");
+                    COUNT, COUNT + "  is missing. Set it to the number of nodes that bootstrap the cluster, such as 3");
         } else if (count == 1 && allowJoin) {
             configReader.reject(
                     ALLOW_JOIN,
                     "needs a " + COUNT + " above 1, because a single founder that has lost its data folder would"
-                            + " found a second cluster. To grow from one node, set the count to the new number of"
+                            + " bootstrap a second cluster. To grow from one node, set the count to the new number of"
                             + " nodes");
         }
     }
@@ -117,14 +117,14 @@ final class DiscoveryReader {
         List<NodeId> nodes = found.nodes();
         String problem;
         if (nodes.isEmpty() && !found.unanswered().isEmpty()) {
-            problem = "the name server does not say in time whether this machine is "
+            problem = "the name server does not say in time whether this host is "
                     + found.unanswered().get(0) + ". Check the name server, or set " + NODE_ID + "; a process that is"
                     + " only a client can name the nodes in " + PEERS + " instead";
         } else if (nodes.isEmpty()) {
             problem = "the host name \"" + host.name() + "\" is none of " + names(discovery) + ", and none of their"
-                    + " addresses leads to this machine. Correct " + ADDRESS + ", or set " + NODE_ID;
+                    + " addresses leads to this host. Correct " + ADDRESS + ", or set " + NODE_ID;
         } else if (nodes.size() > 1) {
-            problem = "the addresses of " + nodes + " all lead to this machine. Set it to one of them";
+            problem = "the addresses of " + nodes + " all lead to this host. Set it to one of them";
         } else if (discovery.addressOf(nodes.get(0)).isEmpty()) {
             problem = "the host " + nodes.get(0) + " has a number below " + FIRST + " = " + discovery.first()
                     + ". Set that to the lowest number, on all nodes";

@@ -16,7 +16,7 @@ public final class TimerDelays {
     /** With fewer timers, a single pause would look like a shortage. */
     private static final int ENOUGH = 25;
 
-    /** From this share of late timers on, the node is short of processor time. */
+    /** From this share of late timers on, the node is short of CPU. */
     private static final int SHORTAGE_PERCENT = 20;
 
     private final LongAdder fired = new LongAdder();

@@ -62,7 +62,7 @@ public record ListeningAddress(String key, String host, String remedy) {
             LOG.warn("{}: this node listens at all addresses, unless {} names one", loopback(own), remedy);
             return Addresses.ALL;
         }
-        LOG.info("{}: this node is reached from its own machine only, unless {} is set", loopback(own), remedy);
+        LOG.info("{}: this node is reached from its own host only, unless {} is set", loopback(own), remedy);
         return host;
     }
 
@@ -76,13 +76,12 @@ public record ListeningAddress(String key, String host, String remedy) {
     /** Logs a warning if the name of this host resolves to loopback, so that other machines cannot connect. */
     public void warnIfLocal(InetAddress own) {
         if (own.isLoopbackAddress() && !HostName.isLoopback(host)) {
-            LOG.warn(
-                    "{}: set {} to an address of this machine, or to {} for all", loopback(own), remedy, Addresses.ALL);
+            LOG.warn("{}: set {} to an address of this host, or to {} for all", loopback(own), remedy, Addresses.ALL);
         }
     }
 
     private String loopback(InetAddress own) {
-        return "%s leads to %s here, where no other machine can reach it".formatted(host, own.getHostAddress());
+        return "%s leads to %s here, where no other host can reach it".formatted(host, own.getHostAddress());
     }
 
     private Optional<InetAddress> usable() {
@@ -92,7 +91,7 @@ public record ListeningAddress(String key, String host, String remedy) {
     private String problem() {
         String start = "cannot listen at %s, which %s names: ".formatted(host, key);
         return Addresses.find(host)
-                .map(address -> start + "this machine does not have the address " + address.getHostAddress()
+                .map(address -> start + "this host does not have the address " + address.getHostAddress()
                         + "; in a container or behind a router set " + remedy + " = " + Addresses.ALL)
                 .orElseGet(() -> start + "neither the hosts file nor a name server knows this name");
     }

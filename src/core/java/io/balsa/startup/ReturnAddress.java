@@ -34,7 +34,7 @@ public record ReturnAddress(String host, String listen) {
     }
 
     /**
-     * Returns the address for a given host name. If this machine does not have the address, the name belongs to a
+     * Returns the address for a given host name. If this host does not have the address, the name belongs to a
      * router, or the client has the configuration file of a server.
      */
     private static ReturnAddress named(String given, Collection<String> servers) {

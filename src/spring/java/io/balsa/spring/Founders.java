@@ -55,7 +55,7 @@ final class Founders {
         if (isAlone(settings)) {
             Platform.of(environment)
                     .ifPresent(platform -> LOG.warn(
-                            "Balsa founds a cluster of one at a loopback address, on {}. Each instance with these"
+                            "Balsa bootstraps a cluster of one at a loopback address, on {}. Each instance with these"
                                     + " settings is a cluster of its own, and gets every lock",
                             platform));
         }

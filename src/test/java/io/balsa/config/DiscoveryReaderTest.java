@@ -118,7 +118,7 @@ final class DiscoveryReaderTest {
 
         assertThatThrownBy(() -> DiscoveryReader.withOwnName(config(PODS), () -> host))
                 .isInstanceOf(BadConfigException.class)
-                .hasMessageContaining("whether this machine is app-1. Check the name server");
+                .hasMessageContaining("whether this host is app-1. Check the name server");
     }
 
     @Test
@@ -158,7 +158,7 @@ final class DiscoveryReaderTest {
         String ports = "discovery { address = \"127.0.0.1:705{n}\", count = 3 }\n";
 
         assertThatThrownBy(() -> read(ports, ThisHost.real()))
-                .hasMessageContaining("[node-0, node-1, node-2] all lead to this machine. Set it to one of them");
+                .hasMessageContaining("[node-0, node-1, node-2] all lead to this host. Set it to one of them");
         assertThat(read(ports + "node-id = node-2", ThisHost.real()).settings().address())
                 .contains(":7052/");
     }

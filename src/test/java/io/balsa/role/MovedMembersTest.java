@@ -82,7 +82,7 @@ final class MovedMembersTest {
         });
 
         assertStays();
-        assertThat(alarms()).singleElement().asString().contains("it also greets from 127.0.0.1:7003");
+        assertThat(alarms()).singleElement().asString().contains("it also sends hellos from 127.0.0.1:7003");
     }
 
     @Test
@@ -92,7 +92,7 @@ final class MovedMembersTest {
         leadWhile(() -> greet(THIRD));
 
         assertStays();
-        assertThat(alarms()).singleElement().asString().contains("it also greets from 127.0.0.8:7003");
+        assertThat(alarms()).singleElement().asString().contains("it also sends hellos from 127.0.0.8:7003");
     }
 
     /** The member was removed and added at another address, and its old process still runs. */

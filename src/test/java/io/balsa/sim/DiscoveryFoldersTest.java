@@ -106,7 +106,7 @@ final class DiscoveryFoldersTest {
     void aRemovedServerWithItsOldFolderSaysWhatToDo(boolean stoppedFirst) {
         NumberedServers servers = NumberedServers.checked(1, 4).start(ids(1, 4), 3, true);
         Cluster cluster = servers.awaitVoters(ids(1, 4)).cluster().runFor(A_WHILE);
-        assertThat(log.all()).noneMatch(line -> line.contains("is no member") || line.contains("found no cluster"));
+        assertThat(log.all()).noneMatch(line -> line.contains("is not a member") || line.contains("found no cluster"));
         if (stoppedFirst) {
             cluster.crash(S4);
         }
@@ -115,7 +115,7 @@ final class DiscoveryFoldersTest {
         servers.start(ids(4, 4), 3, true);
         cluster.runFor(A_WHILE.multipliedBy(2));
 
-        expectOnce("S4 is no member, and does not ask to join");
+        expectOnce("S4 is not a member, and does not ask to join");
     }
 
     @Test

@@ -91,7 +91,7 @@ final class TwoHistoriesTest {
         cluster.restart(S1).runFor(Duration.ofMinutes(1));
 
         assertThat(leaders()).isEmpty();
-        assertThat(alarms(S2).get(0).problem()).contains("its own cluster was founded just now");
+        assertThat(alarms(S2).get(0).problem()).contains("its own cluster was bootstrapped just now");
         cluster.crash(S1).runFor(Duration.ofSeconds(30));
         write("y");
     }

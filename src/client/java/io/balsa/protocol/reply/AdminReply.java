@@ -280,7 +280,7 @@ public sealed interface AdminReply {
      * @param meanSyncMicros mean duration of these syncs, µs
      * @param maxSyncMicros longest duration of these syncs, µs
      * @param refused the peers whose messages it refuses
-     * @param shortage present while it is short of processor time; servers of earlier releases never send it
+     * @param shortage present while it is short of CPU; servers of earlier releases never send it
      */
     record Condition(
             long request,

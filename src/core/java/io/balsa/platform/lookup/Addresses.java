@@ -118,7 +118,7 @@ public final class Addresses {
     }
 
     /**
-     * Returns an address of this machine that others may reach, from its first interface that has one, IPv4 if
+     * Returns an address of this host that others may reach, from its first interface that has one, IPv4 if
      * possible.
      */
     public static Optional<InetAddress> externalAddress() {

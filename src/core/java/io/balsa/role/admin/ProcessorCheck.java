@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Finds out whether the process is short of processor time, by how late a timer fires. That shows a limit of its
+ * Finds out whether the process is short of CPU, by how late a timer fires. That shows a limit of its
  * container, other programs on its host, and pauses of the JVM alike.
  *
  * <p>The intervals are random. A container gets its time in periods of 100 ms, and a regular timer would fall into step
@@ -94,9 +94,9 @@ public final class ProcessorCheck extends AbstractBehavior<ProcessorCheck.Tick> 
                 .map(percent -> new Alarm(
                         "short-of-cpu",
                         false,
-                        "it is short of processor time: " + percent + " % of its recent timers were late, by up to "
+                        "it is short of CPU: " + percent + " % of its recent timers were late, by up to "
                                 + delays.longest(now).toMillis() + " ms",
-                        "raise its CPU limit, or move other programs off its machine; if its heap is nearly full,"
+                        "raise its CPU limit, or move other programs off its host; if its heap is nearly full,"
                                 + " give it more"));
     }
 

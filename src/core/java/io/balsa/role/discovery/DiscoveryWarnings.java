@@ -28,7 +28,7 @@ final class DiscoveryWarnings {
                         + " member replace for it"),
         LEFT_OUT(
                 Level.WARN,
-                "is no member, and does not ask to join with the data folder of an earlier member. To let it join,"
+                "is not a member, and does not ask to join with the data folder of an earlier member. To let it join,"
                         + " stop it and delete its folder or volume"),
         NO_CLUSTER(
                 Level.WARN,

@@ -133,7 +133,7 @@ public final class Founding {
         Optional<String> reason = obstacle().or(this::missingFounders);
         if (reason.isPresent() && !reason.get().equals(reported)) {
             reported = reason.get();
-            node.logger().info("{} does not found a cluster: {}", node.id(), reported);
+            node.logger().info("{} does not bootstrap a cluster: {}", node.id(), reported);
         }
         return reason.isEmpty();
     }

@@ -40,7 +40,7 @@ public final class OtherHistories {
     /** Why this server's history must yield to the peer's, and so must elect no leader. */
     private enum Precedence {
         NONE(""),
-        OLDER("its own cluster was founded just now, beside that one"),
+        OLDER("its own cluster was bootstrapped just now, beside that one"),
         RECOVERED("recover has given up its own history");
 
         private final String reason;
@@ -155,7 +155,8 @@ public final class OtherHistories {
             alarms.add(new Alarm(
                     Alarm.EMPTY_FOLDER,
                     true,
-                    "its data folder has no log, but its cluster has committed entries, so it founds no new one",
+                    "its data folder has no log, but its cluster has committed entries,"
+                            + " so it does not bootstrap a new one",
                     "check that its volume is mounted and that raft.data-dir is right. If the folder is lost, see"
                             + " backup.md#an-empty-folder"));
         }

@@ -150,8 +150,8 @@ public final class OwnHistory {
     }
 
     /**
-     * Saves that this server has heard of a history with committed entries, so that it founds no new one. Call it only
-     * while the log is empty.
+     * Saves that this server has heard of a history with committed entries, so that it bootstraps no new one.
+     * Call it only while the log is empty.
      */
     public void hearOf(History living) {
         if (!history().settled()) {

@@ -161,7 +161,7 @@ public final class MemberAddresses {
         fromElsewhere.forEach((member, greeting) -> {
             if (isRecent(greeting)
                     && !isSame(greeting.address(), configuration.members().get(member))) {
-                differences.add(inData(member) + ", but it also greets from " + shown(greeting.address()));
+                differences.add(inData(member) + ", but it also sends hellos from " + shown(greeting.address()));
             }
         });
         return differences.isEmpty()

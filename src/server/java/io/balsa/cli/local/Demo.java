@@ -68,7 +68,7 @@ public final class Demo implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (count < 3 || count > 9) {
-            System.err.println("error: --nodes " + count + " cannot lose its leader, or is too many for one machine");
+            System.err.println("error: --nodes " + count + " cannot lose its leader, or is too many for one host");
             System.err.println("hint: demo.sh --nodes 5");
             return CommandLine.ExitCode.USAGE;
         }

@@ -183,7 +183,7 @@ final class FaultsIT {
             assertThat(nodes.said(id))
                     .as("other complaints of %s", id)
                     .filteredOn(line -> line.contains(" WARN ") || line.contains(" ERROR "))
-                    .allMatch(line -> line.contains(" is silent") || line.contains("it is short of processor time"));
+                    .allMatch(line -> line.contains(" is silent") || line.contains("it is short of CPU"));
         }
     }
 

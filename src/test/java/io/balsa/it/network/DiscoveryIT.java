@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class DiscoveryIT {
     private static final long LATE_SECONDS = Long.getLong("balsa.discovery.late", 60);
-    private static final String WAITS = "does not found a cluster: it waits for ";
+    private static final String WAITS = "does not bootstrap a cluster: it waits for ";
 
     @TempDir
     private Path folder;

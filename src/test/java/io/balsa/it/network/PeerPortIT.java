@@ -223,7 +223,7 @@ final class PeerPortIT {
     /** Returns the lines of the node, but not those about a busy machine. */
     private static List<String> lines(NodeProcesses nodes) throws IOException {
         return nodes.said(NODE).stream()
-                .filter(line -> !line.contains("processor time"))
+                .filter(line -> !line.contains("short of CPU"))
                 .toList();
     }
 

@@ -112,7 +112,7 @@ final class SecurityIT {
             assertThat(nodes.process(id).isAlive()).as(id + " lives").isTrue();
             List<String> warnings = nodes.said(id).stream()
                     .filter(line -> line.contains(" WARN ") || line.contains(" ERROR "))
-                    .filter(line -> !line.contains("short of processor time"))
+                    .filter(line -> !line.contains("short of CPU"))
                     .toList();
             assertThat(warnings).as(id + " says little").hasSizeLessThan(15 * (int) (1 + seconds / 60));
         }

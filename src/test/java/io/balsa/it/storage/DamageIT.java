@@ -57,7 +57,7 @@ final class DamageIT {
         nodes.awaitLeader();
         assertThat(nodes.said(NODE))
                 .as("a warning")
-                .filteredOn(line -> line.contains(" WARN ") && !line.contains("short of processor time"))
+                .filteredOn(line -> line.contains(" WARN ") && !line.contains("short of CPU"))
                 .singleElement()
                 .asString()
                 .contains(

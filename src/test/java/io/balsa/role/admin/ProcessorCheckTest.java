@@ -50,7 +50,7 @@ final class ProcessorCheckTest {
         fire(1000, LATE);
 
         assertThat(check.getAllLogEntries()).hasSize(2).allSatisfy(entry -> assertThat(entry.message())
-                .contains("n1: it is short of processor time", "raise its CPU limit"));
+                .contains("n1: it is short of CPU", "raise its CPU limit"));
     }
 
     private void fire(int count, Duration after) {

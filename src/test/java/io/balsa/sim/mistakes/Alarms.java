@@ -19,7 +19,7 @@ final class Alarms {
             "have committed different entries", "refusedOtherCommits",
             "leads without the committed entry", "refusedLeader",
             "recover has given up", "refusedElection",
-            "founds no new one", "refusedFounding"));
+            "does not bootstrap a new one", "refusedFounding"));
 
     private final Cluster cluster;
     private final EventCounts counts;

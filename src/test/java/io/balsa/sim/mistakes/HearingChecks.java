@@ -24,7 +24,7 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>An empty server that has heard of committed entries never campaigns or helps to found, even after a restart.
- *   <li>An empty server does not found a cluster before a server with committed entries could greet it.
+ *   <li>An empty server does not bootstrap a cluster before a server with committed entries could greet it.
  *   <li>No server with committed entries votes for a candidate of another history.
  *   <li>A server does not begin an election while it knows that a recovery has given up its history.
  * </ul>
