@@ -127,7 +127,7 @@ done
 # For the classes of locks and of HTTP's routes. The archive works without them too.
 (train lock "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m lock cds -- true) \
     </dev/null >/dev/null 2>&1 || : >lock.classes
-"$java" -cp "$lib/*" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
+"$java" -cp "$jars" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
 stop
 
 # Joins the lists. Newer versions of Java number the classes of each list, and Java 17 crashes at a repeated line.
@@ -136,8 +136,9 @@ sed -e '/ source: /d' -e 's/ id: .*//' ./*.classes | awk '!seen[$0]++' >classes
 # Unlike an archive that a program writes at its exit, this kind also has old class files and ready objects of the JDK.
 rm ./*.out
 "$java" -Xshare:dump -XX:+UseG1GC --enable-native-access=ALL-UNNAMED -XX:SharedClassListFile=classes \
-    -XX:SharedArchiveFile=node.jsa -cp "$lib/*" >dump.out 2>&1 || failed "Java has not made the archive"
+    -XX:SharedArchiveFile=node.jsa -cp "$jars" >dump.out 2>&1 || failed "Java has not made the archive"
 cp classes "$place/classes" # for archives of other programs, which have another class path
+printf '%s\n' "$jars" >"$place/class-path" # for programs that use this archive
 cp node.jsa "$place/node.jsa.$$"
 mv "$place/node.jsa.$$" "$place/node.jsa"
 # Node and client have the same class path, so one archive serves both.
@@ -173,7 +174,7 @@ if [ "$version" -ge 25 ]; then
     stop
     # Without machine code, because an image may run on another kind of processor.
     "$java" -XX:+UseG1GC -Xmx512m --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
-        -XX:AOTMode=create -XX:AOTConfiguration=profiles -XX:AOTCache="$place/node.aot.$$" -cp "$lib/*" >dump.out 2>&1 ||
+        -XX:AOTMode=create -XX:AOTConfiguration=profiles -XX:AOTCache="$place/node.aot.$$" -cp "$jars" >dump.out 2>&1 ||
         failed "Java has failed"
     mv "$place/node.aot.$$" "$place/node.aot"
     ls -l "$place/node.aot"

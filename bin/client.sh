@@ -45,4 +45,4 @@ done
 exec "$java" "@$home/bin/jvm-client.options" ${archive:+"-XX:SharedArchiveFile=$archive"} \
     -Dbalsa.home="$home" -Dlogback.configurationFile="$home/conf/logback-client.xml" \
     -Dbalsa.caller.locale="$caller_locale" -Dbalsa.caller.descriptors="$caller_files" \
-    $options ${CLIENT_JAVA_OPTS:-} -Xlog:all=off:stdout -cp "$lib/*" io.balsa.cli.ClientMain "$@"
+    $options ${CLIENT_JAVA_OPTS:-} -Xlog:all=off:stdout -cp "$jars" io.balsa.cli.ClientMain "$@"

@@ -35,7 +35,7 @@ trap 'exit 130' HUP INT TERM
 
 "$java" "@$home/bin/jvm-client.options" ${archive:+"-XX:SharedArchiveFile=$archive"} \
     -Dlogback.configurationFile="$home/conf/logback-client.xml" \
-    -cp "$lib/*" io.balsa.cli.local.Demo --home "$home" --folder "$folder" "$@" &
+    -cp "$jars" io.balsa.cli.local.Demo --home "$home" --folder "$folder" "$@" &
 # Runs in the background, because a shell that waits for a background process can be interrupted.
 demo=$!
 code=0

@@ -21,7 +21,8 @@ case $(locale charmap 2>&1) in
         ;;
 esac
 
-# Checks lib, the folder of the jars. A source tree has none, and uses that of the distribution which it builds.
+# Checks lib, the folder of the jars, and sets jars to their class path. A source tree has no lib, and uses that of the
+# distribution which it builds.
 lib=$home/lib
 find_jars() {
     [ -d "$lib" ] || [ ! -f "$home/pom.xml" ] || lib=$("$home/src/build/distribution.sh")/lib || exit
@@ -29,6 +30,9 @@ find_jars() {
     [ $# = 1 ] || fail "$lib has the jars of two versions of Balsa" "unpack the distribution into an empty folder"
     set -- "$lib"/balsa*.jar
     [ -e "$1" ] || fail "$lib has no jars of Balsa" "put your jars into the lib of a distribution, and run its scripts"
+    # A class archive needs the jars in the same order on every host. Java would list lib/* as the file system does.
+    jars=$(printf '%s\n' "$lib"/*.[jJ][aA][rR] | LC_ALL=C sort | LC_ALL=C tr '\n' :)
+    jars=${jars%:}
 }
 
 # Some builds of BusyBox have no cksum.

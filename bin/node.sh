@@ -57,4 +57,4 @@ set -f # the options are split at blanks, but a * in them is no pattern of file 
 # shellcheck disable=SC2086
 exec "$java" "@$home/bin/jvm-node.options" ${archive:+"$sharing=$archive" "-Dbalsa.archive=$archive"} \
     -Dbalsa.home="$home" -Dbalsa.lib="$lib" -Dlogback.configurationFile="$home/conf/logback.xml" \
-    $options -cp "$lib/*" io.balsa.launcher.Main "$@"
+    $options -cp "$jars" io.balsa.launcher.Main "$@"

@@ -207,7 +207,8 @@ final class StartScriptsIT {
         String path = "PATH=" + home.resolve("bin") + ":" + System.getenv("PATH");
 
         for (String script : List.of("client.sh", "node.sh")) {
-            assertThat(arguments(script, path)).anyMatch(word -> word.matches(".*/target/balsa-[^/]+/lib/\\*"));
+            assertThat(arguments(script, path))
+                    .anyMatch(word -> word.matches(".*/target/balsa-[^/]+/lib/balsa-core-1\\.jar"));
         }
         assertThat(home.resolve("runs")).hasContent("run");
     }
