@@ -102,6 +102,10 @@ final class AwaitStopVerb extends Verb {
 
     private StopRule.Verdict step(ClientMain client, Coordination shared, Optional<Pod> pod) {
         Optional<StatefulSet> set = pod.flatMap(Pod::statefulSet);
+        Optional<String> over = pod.flatMap(own -> own.whyWaitIsOver(System.nanoTime()));
+        if (over.isPresent()) {
+            return new StopRule.Verdict(StopRule.When.NOW, over.get());
+        }
         StopRule.Verdict verdict = judge(client, announce(client, shared), set);
         if (verdict.when() != StopRule.When.NOT_YET) {
             heldUpSince = System.nanoTime();

@@ -39,6 +39,13 @@ public final class KubernetesApi {
     private final Path account;
     private Optional<SSLSocketFactory> sockets = Optional.empty();
 
+    /** @param object empty when it does not exist or may not be read */
+    record Reply(int status, Optional<JsonNode> object) {
+        boolean isMissing() {
+            return status == HttpURLConnection.HTTP_NOT_FOUND;
+        }
+    }
+
     /** @param account the folder with the files {@code token}, {@code namespace} and {@code ca.crt} */
     KubernetesApi(String server, Path account) {
         this.server = server;
@@ -59,16 +66,14 @@ public final class KubernetesApi {
 
     /** Returns the namespace; empty when it may not be read. */
     Optional<JsonNode> namespace() throws IOException {
-        return answer(request("GET", "/api/v1", ""));
+        return answer(request("GET", "/api/v1", "")).object();
     }
 
-    /** Returns the StatefulSet; empty when it does not exist or may not be read. */
-    public Optional<JsonNode> statefulSet(String name) throws IOException {
+    Reply statefulSet(String name) throws IOException {
         return answer(request("GET", "/apis/apps/v1", "/statefulsets/" + name));
     }
 
-    /** Returns the pod; empty when it does not exist or may not be read. */
-    Optional<JsonNode> pod(String name) throws IOException {
+    Reply pod(String name) throws IOException {
         return answer(request("GET", "/api/v1", "/pods/" + name));
     }
 
@@ -80,7 +85,7 @@ public final class KubernetesApi {
         try (OutputStream body = request.getOutputStream()) {
             json.writeValue(body, Map.of("preconditions", Map.of("uid", uid)));
         }
-        return answer(request).isPresent();
+        return answer(request).object().isPresent();
     }
 
     private HttpURLConnection request(String method, String group, String object) throws IOException {
@@ -98,13 +103,14 @@ public final class KubernetesApi {
         return request;
     }
 
-    private Optional<JsonNode> answer(HttpURLConnection request) throws IOException {
-        if (GONE.contains(request.getResponseCode())) {
+    private Reply answer(HttpURLConnection request) throws IOException {
+        int status = request.getResponseCode();
+        if (GONE.contains(status)) {
             request.disconnect();
-            return Optional.empty();
+            return new Reply(status, Optional.empty());
         }
         try (InputStream body = request.getInputStream()) {
-            return Optional.of(json.readTree(body));
+            return new Reply(status, Optional.of(json.readTree(body)));
         }
     }
 

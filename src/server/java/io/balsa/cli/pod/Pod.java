@@ -26,7 +26,8 @@ public final class Pod {
     private final String name;
     private final Consumer<String> remarks;
     private final Map<String, Optional<String>> suspects = new HashMap<>();
-    private Optional<JsonNode> own = Optional.empty();
+    private final PodEnd end = new PodEnd();
+    private boolean isNamespaceDeleted;
     private Optional<StatefulSet> known = Optional.empty();
     private int attempts = FIRST_ATTEMPTS;
     private String reported = "";
@@ -50,28 +51,49 @@ public final class Pod {
         return known;
     }
 
+    /**
+     * Returns why this pod must stop even if the majority needs it, by what {@link #statefulSet} has last read.
+     *
+     * @param now ns
+     */
+    public Optional<String> whyWaitIsOver(long now) {
+        return end.reason(now);
+    }
+
     private boolean refresh() {
         try {
-            own = own.isPresent() ? own : api.pod(name);
-            JsonNode owner =
-                    own.map(pod -> pod.at("/metadata/ownerReferences/0")).orElse(null);
-            // The StatefulSet of a deleted namespace stays until its pods are gone.
-            boolean isEnding = api.namespace().filter(Pod::isDeleted).isPresent();
-            known = isEnding || owner == null || owner.isMissingNode()
-                    ? Optional.empty()
-                    : api.statefulSet(owner.path("name").asText())
-                            .filter(set -> set.at("/metadata/uid").equals(owner.path("uid")))
-                            .filter(set ->
-                                    !isDeleted(set) && set.at("/spec/replicas").asInt() > 0)
-                            .map(Pod::read);
+            end.sawPod(api.pod(name));
+            known = readOwner();
             if (known.isEmpty()) {
                 report("changes no members: its StatefulSet is deleted, is to have no pods, or may not be read");
             }
             return true;
         } catch (IOException silent) {
+            end.sawNoReply();
             report(silent);
             return false;
         }
+    }
+
+    private Optional<StatefulSet> readOwner() throws IOException {
+        // The StatefulSet of a deleted namespace stays until its pods are gone.
+        isNamespaceDeleted =
+                isNamespaceDeleted || api.namespace().filter(Pod::isDeleted).isPresent();
+        Optional<JsonNode> owner =
+                end.pod().map(pod -> pod.at("/metadata/ownerReferences/0")).filter(JsonNode::isObject);
+        if (isNamespaceDeleted || owner.isEmpty()) {
+            end.sawStatefulSet(isNamespaceDeleted);
+            return Optional.empty();
+        }
+        KubernetesApi.Reply reply = api.statefulSet(owner.get().path("name").asText());
+        Optional<StatefulSet> lasting = reply.object()
+                .filter(set -> set.at("/metadata/uid").equals(owner.get().path("uid")))
+                .filter(set -> !isDeleted(set) && set.at("/spec/replicas").asInt() > 0)
+                .map(Pod::read);
+        if (reply.isMissing() || reply.object().isPresent()) {
+            end.sawStatefulSet(lasting.isEmpty());
+        }
+        return lasting;
     }
 
     private static StatefulSet read(JsonNode set) {
@@ -85,7 +107,7 @@ public final class Pod {
 
     /** Whether this pod has the revision that all pods are to have. */
     public boolean isUpToDate(StatefulSet set) {
-        return set.revision().equals(own.map(Pod::revision));
+        return set.revision().equals(end.pod().map(Pod::revision));
     }
 
     /**
@@ -105,6 +127,7 @@ public final class Pod {
 
     private void replaceIfStuck(String other, String revision) throws IOException {
         Optional<String> uid = api.pod(other)
+                .object()
                 .filter(pod -> !other.equals(name) && !revision(pod).equals(revision))
                 .filter(pod -> !isReady(pod) && !isStarting(pod) && !isDeleted(pod))
                 .map(pod -> pod.at("/metadata/uid").asText());

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +105,100 @@ final class PodTest {
     }
 
     @Test
+    void theWaitEndsWhenAnotherPodHasItsName() {
+        assertThat(endAt(0)).isEmpty();
+        objects.put(PODS + "p-4", objects.get(PODS + "p-4").replace("id-p-4", "successor"));
+
+        assertThat(endAt(1)).contains("its pod is gone");
+    }
+
+    @Test
+    void theWaitEndsWhenThePodIsGone() {
+        assertThat(endAt(0)).isEmpty();
+        objects.remove(PODS + "p-4");
+
+        assertThat(endAt(1)).contains("its pod is gone");
+    }
+
+    @Test
+    void theWaitEndsWithAGracePeriodThatWasShortened() {
+        addPod("p-4", "old", "False", "'deletionTimestamp': '2999-01-01T00:00:00Z',");
+        assertThat(List.of(endAt(0), endAt(3600))).containsOnly(Optional.empty());
+        addPod("p-4", "old", "False", "'deletionTimestamp': '2001-01-01T00:00:00Z',");
+
+        assertThat(endAt(3601)).contains("the grace period of its pod is over");
+    }
+
+    /** A token is bound to its pod, so a pod that is gone cannot even read that it is. */
+    @ParameterizedTest
+    @ValueSource(ints = {401, 404})
+    void theWaitEndsWhenKubernetesHasNotKnownThePodForAMinute(int refusal) {
+        status = refusal;
+
+        assertThat(List.of(endAt(0), endAt(59))).containsOnly(Optional.empty());
+        assertThat(endAt(60)).contains("Kubernetes no longer knows its pod or its service account");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 403, 503})
+    void aBriefRefusalOfTheTokenDoesNotEndTheWait(int afterwards) {
+        status = 401;
+        assertThat(endAt(0)).isEmpty();
+        status = afterwards;
+        assertThat(List.of(endAt(30), endAt(3600))).containsOnly(Optional.empty());
+        status = 401;
+
+        assertThat(endAt(3601)).isEmpty();
+    }
+
+    @Test
+    void anUnreachableKubernetesDoesNotEndTheWait() {
+        assertThat(endAt(0)).isEmpty();
+        server.stop(0);
+
+        assertThat(List.of(endAt(1), endAt(3600))).containsOnly(Optional.empty());
+    }
+
+    /** The rights of the pod, and its way to Kubernetes, are deleted with the namespace. */
+    @ParameterizedTest
+    @ValueSource(ints = {200, 401, 403, 503})
+    void theWaitEndsAMinuteAfterTheNamespaceWasDeleted(int afterwards) {
+        objects.put("/api/v1/namespaces/shop", "{'metadata': {" + DELETED + "'name': 'shop'}}");
+        assertThat(endAt(0)).isEmpty();
+        status = afterwards;
+
+        assertThat(endAt(59)).isEmpty();
+        assertThat(endAt(60)).contains("all pods of its StatefulSet are stopping");
+    }
+
+    @Test
+    void theWaitEndsAMinuteAfterTheStatefulSetWasDeleted() {
+        objects.remove(SET);
+
+        assertThat(endAt(0)).isEmpty();
+        assertThat(endAt(60)).contains("all pods of its StatefulSet are stopping");
+    }
+
+    @Test
+    void theWaitGoesOnWhenTheStatefulSetIsScaledUpAgain() {
+        changeSet("'replicas': 5", "'replicas': 0");
+        assertThat(endAt(0)).isEmpty();
+        changeSet("'replicas': 0", "'replicas': 5");
+
+        assertThat(List.of(endAt(30), endAt(3600))).containsOnly(Optional.empty());
+    }
+
+    /** After {@code kubectl delete --cascade=orphan} the other pods keep running. */
+    @Test
+    void theWaitGoesOnWhenTheStatefulSetLeavesItsPodsBehind() {
+        objects.remove(SET);
+        assertThat(endAt(0)).isEmpty();
+        objects.put(PODS + "p-4", objects.get(PODS + "p-4").replace("{'name': 'p', 'uid': 'u'}", ""));
+
+        assertThat(List.of(endAt(1), endAt(3600))).containsOnly(Optional.empty());
+    }
+
+    @Test
     void itDeletesOnlyOtherPodsThatAreOutdatedAndNotReady() {
         addPod("p-0", "old", "False", "");
         addPod("p-1", "old", "True", "");
@@ -144,6 +239,11 @@ final class PodTest {
     @Test
     void outsideOfAPodTheVerbsAreRefused() {
         assertThatThrownBy(() -> KubernetesApi.ofThisPod(Map.of())).hasMessageContaining("this is no pod");
+    }
+
+    private Optional<String> endAt(int second) {
+        pod.statefulSet();
+        return pod.whyWaitIsOver(Duration.ofSeconds(second).toNanos());
     }
 
     private void changeSet(String from, String to) {
