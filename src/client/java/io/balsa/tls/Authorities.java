@@ -56,7 +56,7 @@ final class Authorities {
         factory.init(trusted);
         for (TrustManager manager : factory.getTrustManagers()) {
             if (manager instanceof X509ExtendedTrustManager found) {
-                return found;
+                return new ConstraintsTrustManager(found);
             }
         }
         throw new GeneralSecurityException("this Java has no trust manager for X.509");

@@ -39,6 +39,20 @@ final class CertificateCheck {
         requireUse(CLIENT, "clientAuth", "a connection to a node needs");
     }
 
+    /** Checks only the name constraints in a client's chain, because the nodes may trust other authorities. */
+    void meetsConstraints(X509ExtendedTrustManager authorities) {
+        X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
+        try {
+            if (ConstraintsTrustManager.hasConstraints(chain)) {
+                authorities.checkClientTrusted(chain, ANY_EXCHANGE);
+            }
+        } catch (CertificateException untrusted) {
+            if (untrusted instanceof ConstraintsTrustManager.UnmetConstraints) {
+                throw unconfirmed(untrusted.getMessage());
+            }
+        }
+    }
+
     /** Checks the certificate of a process that also accepts connections, from others with the same authorities. */
     void asPeer(X509ExtendedTrustManager authorities) {
         asClient();
@@ -54,8 +68,7 @@ final class CertificateCheck {
             authorities.checkClientTrusted(chain, ANY_EXCHANGE);
             authorities.checkServerTrusted(chain, ANY_EXCHANGE);
         } catch (CertificateException untrusted) {
-            throw refused("that the authorities in " + files.trustStore() + " do not confirm: "
-                    + untimelyIssuer().or(() -> missingIssuer(trusted)).orElseGet(untrusted::getMessage));
+            throw unconfirmed(untimelyIssuer().or(() -> missingIssuer(trusted)).orElseGet(untrusted::getMessage));
         }
     }
 
@@ -111,6 +124,10 @@ final class CertificateCheck {
                         ? issuer + "; add that authority to the trust store"
                         : issuer + "; if that is an intermediate authority, add its certificate to this file, and"
                                 + " otherwise to the trust store");
+    }
+
+    private UnusableFileException unconfirmed(String reason) {
+        return refused("that the authorities in " + files.trustStore() + " do not confirm: " + reason);
     }
 
     private UnusableFileException refused(String reason) {

@@ -12,6 +12,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The token, the certificate and the trusted authorities of a client on HTTP. Each is optional. Their files are read
@@ -113,8 +114,14 @@ public final class ClientCredentials {
     }
 
     private static SSLContext readContext(TlsFiles files) {
-        KeyManager[] keys = files.hasOwn() ? keys(files) : null;
-        TrustManager[] trust = files.trustStore().isSet() ? new TrustManager[] {Authorities.read(files)} : null;
+        Optional<OwnKey> own = files.hasOwn() ? Optional.of(ownKey(files)) : Optional.empty();
+        Optional<X509ExtendedTrustManager> authorities =
+                files.trustStore().isSet() ? Optional.of(Authorities.read(files)) : Optional.empty();
+        own.filter(OwnKey::isOnlyKey)
+                .ifPresent(key -> authorities.ifPresent(new CertificateCheck(files, key)::meetsConstraints));
+        KeyManager[] keys =
+                own.map(key -> key.managers().toArray(KeyManager[]::new)).orElse(null);
+        TrustManager[] trust = authorities.map(one -> new TrustManager[] {one}).orElse(null);
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys, trust, null);
@@ -125,11 +132,11 @@ public final class ClientCredentials {
     }
 
     /** A PKCS12 store may hold several keys, among which the JDK chooses, so its first one is not checked. */
-    private static KeyManager[] keys(TlsFiles files) {
+    private static OwnKey ownKey(TlsFiles files) {
         OwnKey own = OwnKey.read(files);
         if (own.isPem()) {
             new CertificateCheck(files, own).asClient();
         }
-        return own.managers().toArray(KeyManager[]::new);
+        return own;
     }
 }

@@ -19,8 +19,9 @@ import javax.net.ssl.KeyManagerFactory;
  *
  * @param chain the certificate of the key, and then each one's issuer as far as the file has them
  * @param isPem whether the key comes from PEM
+ * @param isOnlyKey whether the file has no other key, which a handshake might choose instead
  */
-record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean isPem) {
+record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean isPem, boolean isOnlyKey) {
     private static final Comparator<X509Certificate> LATEST_END_FIRST =
             Comparator.comparing((X509Certificate one) -> one.getNotAfter().toInstant(), Comparator.reverseOrder());
 
@@ -42,7 +43,8 @@ record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean is
         TlsFile file = files.keyStore();
         Pkcs12 opened = Pkcs12.open(file, bytes, files.passwordFile());
         try {
-            return new OwnKey(managers(opened.store(), opened.password()), firstChain(file, opened.store()), false);
+            KeyStore store = opened.store();
+            return new OwnKey(managers(store, opened.password()), firstChain(file, store), false, hasOneKey(store));
         } catch (UnrecoverableKeyException locked) {
             throw file.unusable("holds a key that does not open with the password in " + TlsFiles.PASSWORD_FILE
                     + ", or has a cipher that Java lacks; correct the password, or " + Pkcs12.conversion(file));
@@ -82,7 +84,7 @@ record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean is
         char[] password = "only in memory".toCharArray();
         KeyStore store = Pkcs12.empty();
         store.setKeyEntry("key", key, password, chain.toArray(X509Certificate[]::new));
-        return new OwnKey(managers(store, password), chain, true);
+        return new OwnKey(managers(store, password), chain, true, true);
     }
 
     /** Of two copies of an authority, the chain takes the one that another has signed, which leads further. */
@@ -116,13 +118,17 @@ record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean is
      * better among several keys.
      */
     private static List<KeyManager> managers(KeyStore keys, char[] password) throws GeneralSecurityException {
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(hasOneKey(keys) ? "SunX509" : "PKIX");
+        factory.init(keys, password);
+        return List.of(factory.getKeyManagers());
+    }
+
+    private static boolean hasOneKey(KeyStore keys) throws GeneralSecurityException {
         int count = 0;
         for (String alias : Collections.list(keys.aliases())) {
             count += keys.isKeyEntry(alias) ? 1 : 0;
         }
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(count == 1 ? "SunX509" : "PKIX");
-        factory.init(keys, password);
-        return List.of(factory.getKeyManagers());
+        return count == 1;
     }
 
     X509Certificate certificate() {

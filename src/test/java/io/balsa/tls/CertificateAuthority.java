@@ -42,6 +42,7 @@ public final class CertificateAuthority {
     private static final byte[] COMMON_NAME = oid(0x55, 0x04, 0x03);
     private static final byte[] ALTERNATIVE_NAMES = oid(0x55, 0x1d, 0x11);
     private static final byte[] CONSTRAINTS = oid(0x55, 0x1d, 0x13);
+    private static final byte[] NAME_CONSTRAINTS = oid(0x55, 0x1d, 0x1e);
     private static final byte[] SHA256_WITH_ECDSA = der(SEQUENCE, oid(0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02));
     private static final DateTimeFormatter FORM =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -55,14 +56,30 @@ public final class CertificateAuthority {
         this.certificate = sign(name, key.getPublic(), validFrom(Instant.now()), constraints());
     }
 
-    private CertificateAuthority(String name, CertificateAuthority above, Instant when) {
+    private CertificateAuthority(String name, CertificateAuthority above, Instant when, byte[] extensions) {
         this.name = name;
-        this.certificate = above.sign(name, key.getPublic(), validFrom(when), constraints());
+        this.certificate = above.sign(name, key.getPublic(), validFrom(when), extensions);
     }
 
     /** Creates an intermediate authority, whose certificate is valid for the day around a time. */
     public CertificateAuthority below(String intermediate, Instant when) {
-        return new CertificateAuthority(intermediate, this, when);
+        return new CertificateAuthority(intermediate, this, when, constraints());
+    }
+
+    /** Creates an intermediate authority that may sign only the URIs of this domain. */
+    CertificateAuthority belowForUris(String intermediate, String domain) {
+        return constrained(intermediate, der(0x86, domain.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    /** Creates an intermediate authority that may sign only the host names of this domain. */
+    CertificateAuthority belowForHosts(String intermediate, String domain) {
+        return constrained(intermediate, der(0x82, domain.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    private CertificateAuthority constrained(String intermediate, byte[] permitted) {
+        byte[] subtrees = der(SEQUENCE, der(0xa0, der(SEQUENCE, permitted)));
+        byte[] extension = der(SEQUENCE, NAME_CONSTRAINTS, der(0x01, new byte[] {-1}), der(OCTETS, subtrees));
+        return new CertificateAuthority(intermediate, this, Instant.now(), join(constraints(), extension));
     }
 
     /** Creates a key store with a certificate for this host and the given owner, which is valid now. */
