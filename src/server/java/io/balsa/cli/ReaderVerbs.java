@@ -11,7 +11,6 @@ import io.balsa.show.Covers;
 import io.balsa.show.machine.JsonClient;
 import io.balsa.show.machine.JsonShards;
 import io.balsa.show.machine.ReaderAnswers;
-import io.balsa.show.machine.ShardWaits;
 import io.balsa.typed.Event;
 import java.time.Duration;
 import java.util.List;
@@ -110,8 +109,8 @@ final class ReaderVerbs extends Verb {
         @Override
         void run(ClientMain client, JsonShards machine, String reader) {
 
-            List<Event<byte[]>> events = await(machine.events(
-                    reader, JsonClient.bookmark(after), MachineVerbs.checkedWait(wait), new ShardWaits()));
+            List<Event<byte[]>> events =
+                    await(machine.events(reader, JsonClient.bookmark(after), MachineVerbs.checkedWait(wait)));
             client.print(ReaderAnswers.of(events, machine.shards().set()));
         }
     }

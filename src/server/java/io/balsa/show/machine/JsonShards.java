@@ -113,26 +113,39 @@ public record JsonShards(PerShard<JsonClient> shards) {
                 .thenApply(existed -> ReaderAnswers.removed(reader, existed.contains(true)));
     }
 
-    /** Returns the next events as soon as there are any. Returns none when the wait is over, and perhaps earlier. */
+    /** Returns the next events as soon as there are any. Returns none only if every shard has said so at the end. */
+    public CompletionStage<List<Event<byte[]>>> events(String reader, Bookmarks given, Duration wait) {
+        Bookmarks after = fitted(given, shards);
+        return shards.set().isEmpty()
+                ? eventsOf(0, reader, after, wait)
+                : ShardWaits.once(after.all(), wait, source(reader, after));
+    }
+
+    /** Is one round of a longer wait, which ends with a round without a time. It may return none early. */
     public CompletionStage<List<Event<byte[]>>> events(
             String reader, Bookmarks given, Duration wait, ShardWaits waits) {
         Bookmarks after = fitted(given, shards);
-        if (shards.set().isEmpty()) {
-            return shards.get(0).readers(!wait.isZero()).read(reader, after.in(0), wait);
-        }
-        ShardWaits.Source<Event<byte[]>> source = new ShardWaits.Source<>() {
+        return shards.set().isEmpty()
+                ? eventsOf(0, reader, after, wait)
+                : waits.next(shards.get(0).name().orElse("") + "/" + reader, after.all(), wait, source(reader, after));
+    }
+
+    private ShardWaits.Source<Event<byte[]>> source(String reader, Bookmarks after) {
+        return new ShardWaits.Source<>() {
             @Override
             public CompletionStage<List<Event<byte[]>>> read() {
                 return events(reader, after);
             }
 
             @Override
-            public CompletionStage<?> await(int shard, Duration time) {
-                return shards.get(shard).readers(true).read(reader, after.in(shard), time);
+            public CompletionStage<List<Event<byte[]>>> await(int shard, Duration wait) {
+                return eventsOf(shard, reader, after, wait);
             }
         };
-        List<Long> positions = after.all().stream().map(Bookmark::position).toList();
-        return waits.next(shards.get(0).name().orElse("") + "/" + reader, positions, wait, source);
+    }
+
+    private CompletionStage<List<Event<byte[]>>> eventsOf(int shard, String reader, Bookmarks after, Duration wait) {
+        return shards.get(shard).readers(!wait.isZero()).read(reader, after.in(shard), wait);
     }
 
     /** Returns a bookmark for each group. */
@@ -161,7 +174,7 @@ public record JsonShards(PerShard<JsonClient> shards) {
     }
 
     private CompletionStage<List<Event<byte[]>>> merged(String reader, Bookmarks after) {
-        return shards.askEach((number, shard) -> shard.readers(false).read(reader, after.in(number), Duration.ZERO))
+        return shards.askEach((number, shard) -> eventsOf(number, reader, after, Duration.ZERO))
                 .thenApply(pages -> {
                     long busy = Math.max(
                             1, pages.stream().filter(page -> !page.isEmpty()).count());

@@ -212,6 +212,22 @@ final class SetToolsIT {
                 .hasSize(2);
         assertThat(join(wallets.readers()).kept()).isEqualTo(7);
         aReaderContinuesAfterTheNewestPositions(wallets);
+        aLongPollEndsWithTheNextEventThroughTheQueriesOfAnEarlierOne(wallets);
+    }
+
+    private void aLongPollEndsWithTheNextEventThroughTheQueriesOfAnEarlierOne(TypedClient wallets) throws Exception {
+        String newest =
+                nodes.get(1, WALLETS + "/readers").json().path("positions").asText();
+        String poll = WALLETS + "/readers/report/events?after=" + newest + "&wait=";
+        assertThat(verb("--set wallets readers read report --wait 100ms --after " + newest))
+                .isEmpty();
+        assertThat(nodes.get(1, poll + "100ms").json().findValuesAsText("bookmark"))
+                .isEmpty();
+
+        var waiting = nodes.sendAsync(1, "GET " + poll + "5m", "");
+        join(wallets.submit(new Deposit("w1", 1)));
+
+        assertThat(join(waiting).json().findValuesAsText("bookmark")).hasSize(1);
     }
 
     private void aReaderContinuesAfterTheNewestPositions(TypedClient wallets) throws Exception {

@@ -2,6 +2,7 @@ package io.balsa.show.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.typed.protocol.Bookmark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,10 @@ final class ShardWaitsTest {
 
     private final ShardWaits waits = new ShardWaits();
     private final TwoShards shards = new TwoShards();
+    private long source = 1;
 
     private static final class TwoShards implements ShardWaits.Source<String> {
-        private final List<CompletableFuture<Void>> queries = new ArrayList<>();
+        private final List<CompletableFuture<List<String>>> queries = new ArrayList<>();
         private final List<Duration> times = new ArrayList<>();
         private List<String> news = List.of();
         private int reads;
@@ -30,7 +32,7 @@ final class ShardWaitsTest {
         }
 
         @Override
-        public CompletionStage<?> await(int shard, Duration wait) {
+        public CompletionStage<List<String>> await(int shard, Duration wait) {
             times.add(wait);
             queries.add(new CompletableFuture<>());
             return queries.get(queries.size() - 1);
@@ -38,7 +40,14 @@ final class ShardWaitsTest {
     }
 
     private CompletableFuture<List<String>> next(List<Long> positions, Duration wait) {
-        return waits.next("pager", positions, wait, shards).toCompletableFuture();
+        return waits.next(
+                        "pager",
+                        positions.stream()
+                                .map(position -> new Bookmark(position, source))
+                                .toList(),
+                        wait,
+                        shards)
+                .toCompletableFuture();
     }
 
     @Test
@@ -57,7 +66,7 @@ final class ShardWaitsTest {
         CompletableFuture<List<String>> second = next(POSITIONS, LONG);
 
         shards.news = List.of("event");
-        shards.queries.get(1).complete(null);
+        shards.queries.get(1).complete(shards.news);
 
         assertThat(second).isCompletedWithValue(List.of("event"));
         shards.news = List.of();
@@ -75,6 +84,35 @@ final class ShardWaitsTest {
     }
 
     @Test
+    void aQueryThatEndsWithoutNewsIsSentAgainAndNoShardIsRead() {
+        CompletableFuture<List<String>> first = next(POSITIONS, LONG);
+
+        shards.queries.get(0).complete(List.of());
+
+        assertThat(first).isCompletedWithValue(List.of());
+        assertThat(next(POSITIONS, LONG)).isNotDone();
+        assertThat(shards.queries).hasSize(3);
+        assertThat(shards.reads).isOne();
+    }
+
+    @Test
+    void aBookmarkOfAnotherSourceIsShownToTheShardsAtOnce() {
+        assertThat(next(POSITIONS, BRIEF)).succeedsWithin(LONG);
+        source = 2;
+
+        assertThat(next(POSITIONS, LONG)).isNotDone();
+
+        assertThat(shards.reads).isEqualTo(2);
+    }
+
+    @Test
+    void aSingleWaitEndsWithAReadWhichFailsIfAShardHasGoneDown() {
+        assertThat(ShardWaits.once(List.of(Bookmark.CONFIRMED), BRIEF, shards)).succeedsWithin(LONG);
+
+        assertThat(shards.reads).isEqualTo(2);
+    }
+
+    @Test
     void anEarlierPositionGetsAQueryOfItsOwn() {
         CompletableFuture<List<String>> later = next(POSITIONS, LONG);
         CompletableFuture<List<String>> earlier = next(List.of(2L, 5L), LONG);
@@ -82,5 +120,8 @@ final class ShardWaitsTest {
         assertThat(shards.queries).hasSize(3);
         shards.queries.get(2).completeExceptionally(new IllegalStateException("the shard is down"));
         assertThat(List.of(later, earlier)).allMatch(CompletableFuture::isDone);
+        assertThat(shards.reads)
+                .as("each wait reads the shards, which reports the failure")
+                .isEqualTo(4);
     }
 }
