@@ -51,6 +51,6 @@ final class GrowingShardsSeedsTest {
     /** In this seed, some commands of each burst get through for three seconds before the limit rises. */
     @Test
     void aWaitInWhichTheShardGrowsIsNotInVain() {
-        GrowingShards.play(14);
+        GrowingShards.play(28);
     }
 }

@@ -12,6 +12,10 @@ import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.EachClientKind;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.lock.LockFormatException;
+import io.balsa.lock.LockProtocol;
+import io.balsa.lock.LockQuery;
+import io.balsa.lock.LockState;
 import io.balsa.machine.NamedMachines;
 import io.balsa.testkit.TestCluster;
 import io.balsa.typed.Event;
@@ -137,6 +141,7 @@ final class EventReaderIT {
             EventReader first = instance(notes, "first");
             Waiting.await("the first term", first::isActive);
             EventReader second = instance(client(dying, kind, 1), "second");
+            Waiting.await("the second instance waits", () -> election(notes).waitingCount() == 1);
             emit(notes, "a", 1);
             first.close();
             emit(notes, "b", 2);
@@ -155,6 +160,15 @@ final class EventReaderIT {
     }
 
     /** The second one swallows the interrupt that ends its hanging. */
+    private static LockState election(TypedClient notes) throws LockFormatException {
+        String name = LockProtocol.OF_READERS
+                + notes.machineName().map(machine -> machine + "/").orElse("") + "view";
+        byte[] query = new LockQuery.Get(name, 0).encode();
+        return LockState.decode(
+                join(notes.connection().machine(LockProtocol.MACHINE).read(query))
+                        .reply());
+    }
+
     private EventReader instance(TypedClient notes, String name) {
         return EventReader.start(notes, "view", Note.class, event -> {
             handled.add(name + " " + event.value().text());
