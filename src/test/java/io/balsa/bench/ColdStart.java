@@ -98,7 +98,7 @@ final class ColdStart implements AutoCloseable {
         if (archives) {
             line.addAll(List.of("-Xshare:on", "-XX:SharedArchiveFile=" + archive("client")));
         }
-        line.addAll(List.of("-cp", home + "/lib/*" + File.pathSeparator + program(), FirstAnswer.class.getName()));
+        line.addAll(List.of("-cp", libraries() + File.pathSeparator + program(), FirstAnswer.class.getName()));
         Process client = start(name, new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT));
         if (!"answered".equals(client.inputReader().readLine())) {
             throw new LocalFailure("the " + name + " client got no answer");
@@ -106,6 +106,14 @@ final class ColdStart implements AutoCloseable {
         long millis = millis(client);
         client.getOutputStream().close();
         return millis;
+    }
+
+    /** An archive fits only the order of the jars with which it was made. */
+    private String libraries() throws IOException {
+        return archives
+                ? Files.readString(Path.of(archive("client")).resolveSibling("class-path"))
+                        .strip()
+                : home + "/lib/*";
     }
 
     /** Returns a folder with only the class of the program, so that the tests' resources do not change its start. */
