@@ -124,7 +124,8 @@ final class CliPageTest {
                 + HelpSections.program(Class.forName("io.balsa.launcher.NodeCommand"))
                 + HelpSections.program(Demo.class)
                 + usageOf("bin/certs.sh")
-                + usageOf("bin/cds.sh");
+                + usageOf("bin/cds.sh")
+                + usageOf("bin/backup.sh");
 
         if (!SitePages.read("cli.md").equals(text)) {
             SitePages.replace("cli.md", text, "The help has changed.");
