@@ -91,8 +91,17 @@ public record MemberAdmin(GroupAccess group) {
     private CompletionStage<Attempt> ask(GroupAnswers before, Members wanted) {
         return new RefusedChange(before, wanted)
                 .unanswered()
-                .unlessAnswered(group.nodes().changeMembers(before.leaderAddress(), wanted))
+                .unlessAnswered(group.nodes().changeMembers(before.leaderAddress(), sparingLeader(wanted, before)))
                 .thenApply(answer -> new Attempt(before, answer));
+    }
+
+    /** A leader has not lost its folder, although it may have lost those of its shards. It keeps its vote. */
+    private static Members sparingLeader(Members wanted, GroupAnswers now) {
+        List<String> renew = wanted.renew().stream()
+                .filter(id -> !id.equals(now.newest().node()))
+                .toList();
+        return new Members(
+                wanted.add(), wanted.promote(), wanted.demote(), wanted.remove(), renew, wanted.withoutQuorum());
     }
 
     /** The shards come first, because the main group does not answer while the node is down. */

@@ -106,6 +106,13 @@ final class MemberVerbsTest {
     }
 
     @Test
+    void theLeaderKeepsItsVoteBecauseOnlyItsShardsCanHaveLostTheirFolders() {
+        assertThat(clientProcess.run("member", "replace", "n1").code()).isZero();
+
+        assertThat(cluster.changes()).singleElement().asString().contains("renew=[]");
+    }
+
+    @Test
     void withDiscoveryOnlyScriptsGetAFileForAReplacedFolder() {
         cluster.discovery = Optional.of(true);
 
