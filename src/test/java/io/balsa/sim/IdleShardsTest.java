@@ -18,6 +18,7 @@ import io.balsa.sim.shards.ShardedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -133,6 +134,18 @@ final class IdleShardsTest {
 
         cluster.write(GROUP, leader);
         shards.pass(2500);
+
+        assertThat(shards.leader(GROUP).orElseThrow()).isIn(followers);
+    }
+
+    @Test
+    void thePulsesShowThatALeaderHasSteppedDownWhenItsOwnMessagesAreLost() {
+        followers.forEach(follower -> network.cut(new SimRoute(follower.id(), leader.id())));
+        network.rule(sent -> Optional.of(sent.message())
+                .filter(message ->
+                        message instanceof Pulse || !sent.route().from().equals(leader.id())));
+
+        shards.pass(3000);
 
         assertThat(shards.leader(GROUP).orElseThrow()).isIn(followers);
     }
