@@ -78,7 +78,7 @@ final class RedoClient {
     boolean handOver(Local.Persisted persisted, long entries) {
         if (!hasJoined && storage.allowsRedoLog()) {
             hasJoined = true;
-            redo.writer().tell(new RedoWriter.Join(journal));
+            redo.writer().tell(new RedoWriter.Join(journal, storage.identity().group()));
         }
         Optional<SegmentBytes> part =
                 stamp.isPresent() ? storage.log().takeUnsynced(MAX_RECORD_BYTES) : Optional.empty();

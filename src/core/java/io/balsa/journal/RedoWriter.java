@@ -42,7 +42,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
     private final TimerScheduler<Command> timers;
     private final Logger logger;
     private final Map<ActorRef<Journal.Command>, Member> members = new LinkedHashMap<>();
-    private final Set<ActorRef<Journal.Command>> applicants = new LinkedHashSet<>();
+    private final Map<ActorRef<Journal.Command>, String> applicants = new LinkedHashMap<>();
     private final Deque<Write> waiting = new ArrayDeque<>();
 
     /** The members with records in the current half that may be in no synced segment, and those in the other half. */
@@ -58,7 +58,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
     public sealed interface Command {}
 
     /** Answered by {@link Journal.Admitted} once the redo log exists. */
-    record Join(ActorRef<Journal.Command> journal) implements Command {}
+    record Join(ActorRef<Journal.Command> journal, String group) implements Command {}
 
     /** Makes bytes durable that follow all that the journal has sent or synced before, and then runs the receipt. */
     record Write(ActorRef<Journal.Command> journal, RedoLog.Stamped record, Runnable receipt) implements Command {}
@@ -120,7 +120,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
         if (isGivenUp) {
             return this;
         }
-        applicants.add(join.journal());
+        applicants.put(join.journal(), join.group());
         return timers.isTimerActive(Signal.CREATE) ? this : admit();
     }
 
@@ -133,11 +133,12 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
         } catch (IOException failed) {
             throw new StorageException("cannot create the redo log in " + folder.disk(), failed);
         }
-        for (ActorRef<Journal.Command> journal : applicants) {
+        applicants.forEach((journal, group) -> {
             members.put(journal, new Member(journal));
+            long stamp = RedoMark.stamp(group, ++stamps);
             journal.tell(
-                    new Journal.Admitted(new RedoMark(folder.name(), log.get().id(), ++stamps)));
-        }
+                    new Journal.Admitted(new RedoMark(folder.name(), log.get().id(), stamp)));
+        });
         applicants.clear();
         return this;
     }

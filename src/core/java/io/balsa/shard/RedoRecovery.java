@@ -38,12 +38,16 @@ record RedoRecovery(ShardDisks disks, String folder, List<String> declared) {
         try (lock) {
             RedoReplay replay = new RedoReplay(redo, folder);
             List<String> open = new ArrayList<>(disks.folders());
+            List<String> absent =
+                    declared.stream().filter(group -> !open.contains(group)).toList();
             open.removeIf(name -> complete(name, replay));
+            open.addAll(replay.unreplayed(absent));
             if (!open.isEmpty() && redo.exists(RedoLog.FILE)) {
                 QueuedLogger.of(RedoRecovery.class)
                         .warn(
-                                "The folders {} are empty or cannot be read, and may need the redo log. It stays as {}"
-                                        + " in {}; delete it when they are repaired or replaced",
+                                "The folders {} are missing, empty or unreadable, and may need the redo log. It"
+                                        + " stays as {} in {}; delete it when they are back or replaced, or if they"
+                                        + " have moved to other nodes",
                                 open,
                                 replay.keep(),
                                 redo);

@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -82,14 +84,22 @@ record RedoBlock(long sequence, long neededFrom, ByteBuffer content) {
         return content.arrayOffset();
     }
 
+    /** Returns the stamp of each record. */
+    LongStream stamps() {
+        return records().mapToLong(content::getLong);
+    }
+
+    private IntStream records() {
+        return IntStream.iterate(
+                HEADER, at -> at < content.limit(), at -> at + RECORD_HEADER + content.getInt(at + 20));
+    }
+
     /** Adds the records with this stamp to a list. */
     void collect(long stamp, List<SegmentBytes> parts) {
-        for (int at = HEADER; at < content.limit(); at += RECORD_HEADER + content.getInt(at + 20)) {
-            if (content.getLong(at) == stamp) {
-                ByteBuffer bytes = content.slice(at + RECORD_HEADER, content.getInt(at + 20));
-                parts.add(new SegmentBytes(content.getLong(at + 8), content.getInt(at + 16), bytes));
-            }
-        }
+        records().filter(at -> content.getLong(at) == stamp).forEach(at -> {
+            ByteBuffer bytes = content.slice(at + RECORD_HEADER, content.getInt(at + 20));
+            parts.add(new SegmentBytes(content.getLong(at + 8), content.getInt(at + 16), bytes));
+        });
     }
 
     private static int checksum(ByteBuffer block, long place) {

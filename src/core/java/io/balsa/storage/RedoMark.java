@@ -21,6 +21,17 @@ public record RedoMark(String folder, long logId, long stamp) {
     static final String FILE = "redo";
 
     private static final CheckedFile FORMAT = new CheckedFile(FILE, 0x42524D4B);
+    private static final int NUMBER_BITS = 40;
+
+    /** Returns the stamp with this number, which also tells a replay the shard whose folder is missing. */
+    public static long stamp(String group, long number) {
+        return (long) group.hashCode() << NUMBER_BITS | number;
+    }
+
+    /** Returns the part of a stamp that is equal for all stamps of a shard, and rarely for those of two. */
+    static long shardOf(long stamp) {
+        return stamp >>> NUMBER_BITS;
+    }
 
     /** Returns the mark of a folder. One that was left when the other files were deleted does not count. */
     static Optional<RedoMark> read(Disk disk) throws IOException {

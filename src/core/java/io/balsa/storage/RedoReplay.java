@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Completes the folders of shards after a crash: it writes their records from the {@link RedoLog} into their segments,
@@ -15,12 +18,15 @@ import java.util.Optional;
  */
 @InternalApi
 public final class RedoReplay {
-    private static final String NEXT_STEP = ". Put it back, or see The redo log in shards-recovery.md";
+    private static final String NEXT_STEP =
+            ". Put it back; to copy one shard, first run log repair on the original."
+                    + " See The redo log in shards-recovery.md";
 
     private final Disk redo;
     private final String folder;
     private final String file;
     private final String name;
+    private final Set<Long> completed = new HashSet<>();
     private Optional<Content> content = Optional.empty();
 
     /** @param blocks those that are needed, the oldest first */
@@ -80,6 +86,28 @@ public final class RedoReplay {
         }
     }
 
+    /**
+     * Returns those of these shards that have records here, and of which no folder has been completed. A damaged redo
+     * log may have records of any.
+     */
+    public List<String> unreplayed(List<String> groups) throws IOException {
+        if (groups.isEmpty() || !redo.exists(RedoLog.FILE)) {
+            return List.of();
+        }
+        try {
+            Set<Long> left = content().blocks().stream()
+                    .flatMapToLong(RedoBlock::stamps)
+                    .mapToObj(RedoMark::shardOf)
+                    .filter(shard -> !completed.contains(shard))
+                    .collect(Collectors.toSet());
+            return groups.stream()
+                    .filter(group -> left.contains(RedoMark.shardOf(RedoMark.stamp(group, 0))))
+                    .toList();
+        } catch (CorruptionException damage) {
+            return groups;
+        }
+    }
+
     /** Deletes the redo log, after all folders are complete. */
     public void finish() throws IOException {
         RedoLog.deleteFiles(redo);
@@ -125,6 +153,7 @@ public final class RedoReplay {
             tail.restore(parts);
         }
         RedoMark.remove(shard);
+        completed.add(RedoMark.shardOf(mark.stamp()));
     }
 
     private static void requireNoNewer(List<SegmentBytes> parts, Segment tail) {

@@ -8,26 +8,31 @@ import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.Disk;
 import io.balsa.storage.RedoLog;
 import io.balsa.storage.RedoMark;
+import io.balsa.storage.SegmentBytes;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A start after a crash, with the declared shard {@code s-0} and other folders beside it. */
+/** A start after a crash, with the declared shards {@code s-0}, which has a record, and {@code s-1}, which has none. */
 final class RedoRecoveryTest {
     private static final String REDO = "main.redo";
     private static final String KEPT = "kept-0000000000000007.log";
+    private static final long STAMP = RedoMark.stamp("s-0", 1);
 
     private final Map<String, SimDisk> folders = new TreeMap<>();
-    private final RedoRecovery recovery = new RedoRecovery(new Disks(), REDO, List.of("s-0"));
+    private final RedoRecovery recovery = new RedoRecovery(new Disks(), REDO, List.of("s-0", "s-1"));
 
     @BeforeEach
     void createRedoLog() throws IOException {
-        RedoLog.create(folder(REDO), 7, 4096).close();
+        try (RedoLog log = RedoLog.create(folder(REDO), 7, 4096)) {
+            log.append(List.of(new RedoLog.Stamped(STAMP, new SegmentBytes(1, 2000, ByteBuffer.allocate(8)))));
+        }
     }
 
     private SimDisk folder(String name) {
@@ -37,7 +42,7 @@ final class RedoRecoveryTest {
     private SimDisk marked(String name) throws IOException {
         StorageOptions options = new StorageOptions("demo", "s-0", NodeId.of("n1"), true, 4096, 0, () -> 1);
         try (Storage storage = Storage.open(folder(name), options)) {
-            storage.mark(new RedoMark(REDO, 7, folders.size()));
+            storage.mark(new RedoMark(REDO, 7, STAMP + folders.size()));
         }
         return folder(name);
     }
@@ -59,6 +64,32 @@ final class RedoRecoveryTest {
         recovery.run();
 
         assertThat(folder(REDO).names()).containsExactly(KEPT);
+    }
+
+    @Test
+    void aShardWhoseFolderWasMovedAwayMayStillNeedIt() {
+        recovery.run();
+
+        assertThat(folder(REDO).names()).containsExactly(KEPT);
+    }
+
+    @Test
+    void aFolderThatWasOnlyRenamedIsCompleted() throws IOException {
+        SimDisk renamed = marked("s-0.old");
+
+        recovery.run();
+
+        assertThat(renamed.exists("redo")).isFalse();
+        assertThat(folder(REDO).names()).isEmpty();
+    }
+
+    @Test
+    void aDamagedRedoLogStaysWhenItsFoldersWereMovedAway() {
+        folder(REDO).flip(RedoLog.FILE, 0, 1);
+
+        recovery.run();
+
+        assertThat(folder(REDO).names()).containsExactly("kept-0000000000000000.log");
     }
 
     @Test
