@@ -18,9 +18,8 @@ import java.util.stream.Collectors;
  */
 @InternalApi
 public final class RedoReplay {
-    private static final String NEXT_STEP =
-            ". Put it back; to copy one shard, first run log repair on the original."
-                    + " See The redo log in shards-recovery.md";
+    private static final String NEXT_STEP = ". Put it back; to copy one shard, first run log repair on the original."
+            + " See The redo log in shards-recovery.md";
 
     private final Disk redo;
     private final String folder;

@@ -14,14 +14,17 @@ import io.balsa.protocol.Local;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.GuardedDisk;
 import io.balsa.storage.RedoLog;
+import io.balsa.storage.SegmentBytes;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.FolderCheck;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.LogCapturingExtension;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
@@ -99,6 +102,30 @@ final class RedoWriterTest {
         persistOne();
 
         assertThat(storage.loss()).isPresent();
+    }
+
+    @Test
+    void afterARefusedRecordNoLaterOneIsAcknowledgedUntilTheShardHasSynced() {
+        TestProbe<Journal.Command> other = KIT.createTestProbe();
+        sync.writer().tell(new RedoWriter.Join(other.getRef(), "s-1"));
+        long stamp =
+                other.expectMessageClass(Journal.Admitted.class, LIMIT).mark().stamp();
+
+        CompletableFuture<Boolean> tooLarge = write(other, stamp, SEGMENT);
+        CompletableFuture<Boolean> afterGap = write(other, stamp, 8);
+        other.expectMessage(LIMIT, Journal.Signal.SYNC);
+        persistOne(); // the writer takes its records in order
+
+        assertThat(List.of(tooLarge, afterGap)).noneMatch(CompletableFuture::isDone);
+        sync.writer().tell(new RedoWriter.Synced(other.getRef()));
+        assertThat(write(other, stamp, 8)).succeedsWithin(LIMIT);
+    }
+
+    private CompletableFuture<Boolean> write(TestProbe<Journal.Command> from, long stamp, int bytes) {
+        CompletableFuture<Boolean> durable = new CompletableFuture<>();
+        RedoLog.Stamped record = new RedoLog.Stamped(stamp, new SegmentBytes(1, 0, ByteBuffer.allocate(bytes)));
+        sync.writer().tell(new RedoWriter.Write(from.getRef(), record, () -> durable.complete(true)));
+        return durable;
     }
 
     @Test
