@@ -66,13 +66,13 @@
     <pekko-http.version>1.4.2</pekko-http.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <scala.version>2.13.18</scala.version>
-    <config.version>1.4.9</config.version>
+    <config.version>1.4.10</config.version>
     <!-- For the distribution and the tests. A program that embeds a node gets the Jackson of its Pekko. -->
     <jackson.version>2.23.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.6</jline.version>
+    <jline.version>3.30.17</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.18.0</micrometer.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -81,14 +81,14 @@
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
 
-    <junit.version>5.13.4</junit.version>
-    <assertj.version>3.27.6</assertj.version>
-    <archunit.version>1.4.1</archunit.version>
+    <junit.version>5.14.5</junit.version>
+    <assertj.version>3.27.7</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
     <!-- Version 3 needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <jazzer.version>0.24.0</jazzer.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <selenium.version>4.52.0</selenium.version>
 
     <!-- 2.42.0 is the last Error Prone that runs on JDK 17. -->
@@ -96,7 +96,7 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <checkstyle.version>11.1.0</checkstyle.version>
     <japicmp.version>0.27.0</japicmp.version>
-    <jacoco.version>0.8.14</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <!-- The profile lint puts Error Prone here. -->
     <linter>-Xdiags:compact</linter>
   </properties>
@@ -208,6 +208,12 @@
         <artifactId>config</artifactId>
         <version>${config.version}</version>
       </dependency>
+      <!-- Newer than the one that Pekko Serialization Jackson brings. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>1.17.1</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -218,17 +224,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -258,32 +264,32 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.4.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <groupId>org.jacoco</groupId>
@@ -296,12 +302,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -329,7 +335,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <archive>
             <manifest>
@@ -365,7 +371,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.2</version>
+            <version>3.7.0</version>
             <executions>
               <execution>
                 <id>requirements</id>
