@@ -31,7 +31,7 @@ final class AdviceTest {
         assertThat(advice.in("main")).doesNotContain("--group").isEqualTo(advice.in(""));
     }
 
-    /** Such a text would send the operator of a shard to the main group. Help texts may have it. */
+    /** Such a text would send the operator of a shard to the main group. Help texts and comments may have it. */
     @Test
     void noMessageSpellsOutACommandForOneGroup() throws IOException {
         Map<String, Scope> verbs = VerbScopes.all();
@@ -41,8 +41,8 @@ final class AdviceTest {
         List<String> found = new ArrayList<>();
 
         for (Path file : sources()) {
-            String code =
-                    Files.readString(file).replaceAll("(?s)/\\*\\*.*?\\*/|@Command\\(.*? class |\"\\s+\\+ \"", "");
+            String code = Files.readString(file)
+                    .replaceAll("(?s)/\\*\\*.*?\\*/| /// [^\\n]*|@Command\\(.*? class |\"\\s+\\+ \"", "");
             command.matcher(code).results().forEach(match -> found.add(file.getFileName() + ": " + match.group()));
         }
 

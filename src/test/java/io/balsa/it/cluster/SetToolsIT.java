@@ -212,7 +212,6 @@ final class SetToolsIT {
                 .hasSize(2);
         assertThat(join(wallets.readers()).kept()).isEqualTo(7);
         aReaderContinuesAfterTheNewestPositions(wallets);
-        aLongPollEndsWithTheNextEventThroughTheQueriesOfAnEarlierOne(wallets);
     }
 
     private void aLongPollEndsWithTheNextEventThroughTheQueriesOfAnEarlierOne(TypedClient wallets) throws Exception {
@@ -240,6 +239,7 @@ final class SetToolsIT {
                     .extracting(Event::value)
                     .containsExactly(new Deposited("w0", 1, 6));
         }
+        aLongPollEndsWithTheNextEventThroughTheQueriesOfAnEarlierOne(wallets);
     }
 
     /** A request that names a parameter twice is refused if its route has it, and before anything is done. */
