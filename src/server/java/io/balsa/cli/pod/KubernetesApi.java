@@ -16,6 +16,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -107,11 +109,27 @@ public final class KubernetesApi {
         int status = request.getResponseCode();
         if (GONE.contains(status)) {
             request.disconnect();
+            if (status == HttpURLConnection.HTTP_UNAUTHORIZED && hasTokenExpired()) {
+                throw new IOException("the token of the service account has expired");
+            }
             return new Reply(status, Optional.empty());
         }
         try (InputStream body = request.getInputStream()) {
             return new Reply(status, Optional.of(json.readTree(body)));
         }
+    }
+
+    /**
+     * The kubelet does not renew the token of a terminating pod (kubernetes#116481). The refusal of such a token says
+     * nothing about the pod.
+     */
+    private boolean hasTokenExpired() throws IOException {
+        String[] parts = file("token").split("\\.", -1);
+        return parts.length == 3
+                && json.readTree(Base64.getUrlDecoder().decode(parts[1]))
+                                .path("exp")
+                                .asLong(Long.MAX_VALUE)
+                        <= Instant.now().getEpochSecond();
     }
 
     private String file(String name) throws IOException {

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pod p-4 against a server with the objects of Kubernetes. The scenario of the chart uses a real one. */
@@ -37,8 +40,11 @@ final class PodTest {
     private HttpServer server;
     private Pod pod;
 
+    @TempDir
+    private Path account;
+
     @BeforeEach
-    void start(@TempDir Path account) throws IOException {
+    void start() throws IOException {
         Files.writeString(account.resolve("namespace"), "shop");
         Files.writeString(account.resolve("token"), "secret\n");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
@@ -137,6 +143,19 @@ final class PodTest {
 
         assertThat(List.of(endAt(0), endAt(59))).containsOnly(Optional.empty());
         assertThat(endAt(60)).contains("Kubernetes no longer knows its pod or its service account");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, false", "3600, true"})
+    void theRefusalOfATokenEndsTheWaitOnlyIfItHasNotExpired(long secondsLeft, boolean ends) throws IOException {
+        String claims = "{\"exp\":" + (Instant.now().getEpochSecond() + secondsLeft) + "}";
+        String payload =
+                Base64.getUrlEncoder().withoutPadding().encodeToString(claims.getBytes(StandardCharsets.UTF_8));
+        Files.writeString(account.resolve("token"), "header." + payload + ".signature");
+        status = 401;
+
+        assertThat(endAt(0)).isEmpty();
+        assertThat(endAt(60).isPresent()).isEqualTo(ends);
     }
 
     @ParameterizedTest
