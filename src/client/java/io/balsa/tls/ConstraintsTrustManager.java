@@ -44,7 +44,8 @@ final class ConstraintsTrustManager extends X509ExtendedTrustManager {
                     && cause.getReason() == PKIXReason.INVALID_NAME) {
                 throw new UnmetConstraints("the name constraints of the authority " + constrained(chain)
                         + " do not allow all names in the certificate; request the certificate with only the names"
-                        + " that they allow, or from another authority");
+                        + " that they allow, or from another authority. Without a DNS name, the common name counts as"
+                        + " a host name, so add a DNS name that they allow");
             }
             throw refusal;
         } catch (NullPointerException failure) {
