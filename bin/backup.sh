@@ -7,9 +7,10 @@ usage: bin/backup.sh CLUSTER FOLDER KEEP [OPTION]...
 Saves a backup of the cluster with the id CLUSTER as FOLDER/CLUSTER-TIME.backup, and checks it. Only then does it delete
 old backups, so that KEEP remain. It deletes only backups that it has saved itself, which FOLDER/CLUSTER.list names.
 After each success it writes the time into FOLDER/CLUSTER.prom, as a metric for Prometheus.
-The OPTIONs are those of bin/client.sh, such as --config and --timeout. The script needs the program flock.
-Exit codes: 0 saved, 2 usage, 7 another run is using the folder, 130 interrupted. Other failures have the code of
-bin/client.sh, or of the command that could not write to FOLDER.
+The OPTIONs are those of bin/client.sh, such as --config and --timeout, but not --group or --data. The script needs the
+program flock.
+Exit codes: 0 saved, 2 usage, 7 another run is using the folder or the cluster has another id, 130 interrupted. Other
+failures have the code of bin/client.sh, or of the command that could not write to FOLDER.
 END
 }
 fail() {
@@ -27,6 +28,13 @@ shift 3
 case $cluster in '' | -* | *[!A-Za-z0-9._-]*) fail 2 "CLUSTER is '$cluster'" "give its raft.cluster-id" ;; esac
 case $folder in '' | -*) fail 2 "'$folder' is not a folder" "write the options after CLUSTER FOLDER KEEP" ;; esac
 case $keep in '' | 0* | *[!0-9]* | ???????*) fail 2 "KEEP is '$keep'" "give a number from 1 to 999999" ;; esac
+for option; do
+    case $option in
+        --group | --group=* | --data | --data=*)
+            fail 2 "with ${option%%=*}, the backup of one group would replace complete ones" "use client.sh backup save"
+            ;;
+    esac
+done
 command -v flock >/dev/null || fail 2 "there is no program flock" "install util-linux"
 home=$(readlink -f "$0")
 client=${home%/bin/*}/bin/client.sh
@@ -45,7 +53,8 @@ mkdir "$draft"
 
 name=$cluster-$(date -u +%Y%m%dT%H%M%SZ).backup
 [ ! -e "$folder/$name" ] || fail 7 "$folder/$name exists" "check the clock, and try again"
-"$client" backup save "$draft/$name" --cluster "$cluster" "$@" >/dev/null
+"$client" backup save "$draft/$name" --cluster "$cluster" "$@" >/dev/null ||
+    fail $? "no part of this backup is kept" "remove the cause, and run this again instead of adding to the draft"
 "$client" backup inspect "$draft/$name" >/dev/null
 
 # The list has the order in which the backups were saved, so a wrong clock cannot make the newest one seem old.
@@ -63,14 +72,14 @@ sync "$draft/list"
 mv "$draft/list" "$list"
 mv "$draft/$name" "$folder/$name"
 sync "$folder"
-echo "saved and checked $folder/$name"
+printf 'saved and checked %s\n' "$folder/$name"
 
 # An old backup first loses its name, because that of a cluster with shards is a folder, which is deleted file by file.
 count=$(wc -l <"$list")
 while [ "$count" -gt "$keep" ] && IFS= read -r old; do
     mv "$folder/$old" "$draft/$old"
     rm -r "${draft:?}/$old"
-    echo "deleted $folder/$old"
+    printf 'deleted %s\n' "$folder/$old"
     count=$((count - 1))
 done <"$list"
 

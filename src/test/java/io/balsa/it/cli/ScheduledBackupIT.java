@@ -125,6 +125,15 @@ final class ScheduledBackupIT {
         assertThat(saved()).containsExactlyInAnyOrderElementsOf(OLD);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--group", "--group=accounts-0", "--data"})
+    void theBackupOfOneGroupReplacesNoCompleteOne(String option) throws Exception {
+        Shell.Result result = Shell.run("sh", script.toString(), "shop", backups.toString(), "1", option);
+
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(saved()).containsExactlyInAnyOrderElementsOf(OLD);
+    }
+
     @Test
     void theUnitSavesAClusterWithShardsTlsAndTokensByTheSettingsOfTheManual() throws Exception {
         try (Nodes nodes = new Nodes(folder.resolve("data"), 1, protectedWithShards())) {
