@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -79,9 +80,9 @@ final class ShardPowerCutsIT {
             nodes.runFrom(Shell.HOME, environment);
             List<Integer> losers = List.of();
             for (int cut = 0; cut <= cuts && losers.isEmpty(); cut++) {
+                nodes.forgetSaid();
                 nodes.startAll();
                 losers = checkAndWrite(nodes, disk);
-                disk.restorePower();
             }
             return losers;
         }
@@ -94,13 +95,22 @@ final class ShardPowerCutsIT {
                     .filter(writer -> stored(shards.get(writer % SHARDS), writer) < acknowledged.get(writer))
                     .boxed()
                     .toList();
-            long enough = writes.get() + random.nextInt(500, 1500);
-            IntStream.range(0, WRITERS).forEach(writer -> write(shards.get(writer % SHARDS), writer));
-            nodes.await("the shards use the redo log", () -> writes.get() > enough && marks() == 3 * SHARDS);
-            disk.cutPower();
-            nodes.killAll();
+            if (losers.isEmpty()) {
+                writeUntilTheCut(shards, nodes, disk);
+            }
             return losers;
+        } catch (CompletionException unanswered) {
+            throw new AssertionError(unanswered.getMessage() + nodes.output(), unanswered);
         }
+    }
+
+    private void writeUntilTheCut(List<BalsaClient> shards, NodeProcesses nodes, LoopDisk disk) throws Exception {
+        long enough = writes.get() + random.nextInt(500, 1500);
+        IntStream.range(0, WRITERS).forEach(writer -> write(shards.get(writer % SHARDS), writer));
+        nodes.await("the shards use the redo log", () -> writes.get() > enough && marks() == 3 * SHARDS);
+        disk.cutPower();
+        nodes.killAll();
+        disk.restorePower();
     }
 
     private long marks() {
