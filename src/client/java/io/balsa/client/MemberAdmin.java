@@ -8,7 +8,6 @@ import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.threads.Waits;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -109,7 +108,7 @@ public record MemberAdmin(GroupAccess group) {
         AtomicBoolean asked = new AtomicBoolean();
         return shards.atOnce(
                         shard -> wanted.renew().stream().anyMatch(shard::concerns),
-                        shard -> renew(shard.access(), wanted.renew(), asked))
+                        shard -> new ShardRenewal(shard.access(), wanted.renew(), () -> asked.set(true)).run())
                 .handle((results, unlisted) -> unlisted == null
                         ? ShardSummary.of(results.failed().entrySet().stream()
                                 .map(shard -> new Problem(
@@ -138,36 +137,5 @@ public record MemberAdmin(GroupAccess group) {
                                 Kind.UNKNOWN,
                                 "the member is not yet replaced in all shards: " + String.join("; ", left),
                                 REPEAT)));
-    }
-
-    /** Takes the vote from folders that a shard's leader does not hear. It gives the vote back by itself. */
-    private static CompletionStage<Void> renew(GroupAccess shard, List<String> ids, AtomicBoolean asked) {
-        return shard.repeat(
-                        () -> shard.answers().thenApply(answers -> askToRenew(shard, answers, ids, asked)),
-                        List::isEmpty)
-                .thenAccept(left -> {
-                    if (!left.isEmpty()) {
-                        throw AdminFailure.unavailable("the old folder of " + left.get(0) + " may still have the vote");
-                    }
-                });
-    }
-
-    private static List<String> askToRenew(
-            GroupAccess shard, GroupAnswers answers, List<String> ids, AtomicBoolean asked) {
-        List<String> silent = ids.stream()
-                .filter(id -> !answers.isLed()
-                        || answers.member(id)
-                                .filter(peer -> peer.voter() && !Survey.isHeard(peer))
-                                .isPresent())
-                .toList();
-        if (!silent.isEmpty() && answers.isLed()) {
-            asked.set(true);
-            // The answer comes only after the catch-up; the next survey shows sooner that it has worked.
-            CompletionStage<?> unused = shard.nodes()
-                    .changeMembers(
-                            answers.leaderAddress(),
-                            new Members(Map.of(), List.of(), List.of(), List.of(), silent, false));
-        }
-        return silent;
     }
 }
