@@ -4,30 +4,16 @@ import io.balsa.coordination.SharedLock;
 import io.balsa.coordination.SharedMap;
 import io.balsa.coordination.Watch;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 
 /** The recipes of the page for users of Hazelcast, Curator and etcd. */
 final class MigrationRecipes {
     private MigrationRecipes() {}
-
-    // begin alter
-    static String alter(SharedMap map, String key, String initial, UnaryOperator<String> function) {
-        while (true) {
-            Optional<String> old = map.get(key);
-            String next = function.apply(old.orElse(initial));
-            if (old.isPresent() ? map.replace(key, old.get(), next) : map.putIfAbsent(key, next)) {
-                return next;
-            }
-        }
-    }
-    // end alter
 
     // begin latch
     static void countDown(SharedMap latch, String participant) {

@@ -1,9 +1,9 @@
 package io.balsa.example;
 
-import static io.balsa.example.MigrationRecipes.alter;
 import static io.balsa.example.MigrationRecipes.await;
 import static io.balsa.example.MigrationRecipes.countDown;
 import static io.balsa.example.MigrationRecipes.withBothLocks;
+import static io.balsa.example.References.alter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

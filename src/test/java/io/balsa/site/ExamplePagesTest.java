@@ -43,7 +43,6 @@ final class ExamplePagesTest {
         "coordination.md, CoordinationExampleTest, stages",
         "coordination.md, CoordinationExampleTest, readers",
         "low-level.md, ../it/pekko/ApplicationIT, observer",
-        "coming-from.md, MigrationRecipes, alter",
         "coming-from.md, MigrationRecipes, latch",
         "coming-from.md, MigrationRecipes, both",
         "coordination.md, Invoices, storage",
@@ -83,6 +82,7 @@ final class ExamplePagesTest {
         "actors.md, DeadJobReporter",
         "pekko.md, Starts",
         "persistence.md, Cart",
+        "coming-from.md, References",
         "low-level.md, ShopSystem"
     })
     void showsTheWholeFile(String page, String file) throws IOException {
