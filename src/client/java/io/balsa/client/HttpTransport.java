@@ -250,7 +250,6 @@ final class HttpTransport implements Transport {
         }
     }
 
-    /** Reports before it refuses, because nodes that no longer declare a removed set refuse its shards as foreign. */
     private void endOrReportUnserved(long now) {
         if (!tunnel.reachesLeader(now) && !(dispatcher.isIdle() && subscriptions.isIdle())) {
             requestQueue.outages().report(now, () -> dispatcher.reason(now));
@@ -259,7 +258,11 @@ final class HttpTransport implements Transport {
             dispatcher.endForRemoval(reason);
             refuseAll(Outcome.Refusal.SET_REMOVED, reason);
         });
-        tunnel.refusal().ifPresent(refusal -> refuseAll(refusal, "no node serves this client: " + tunnel));
+        Optional<Outcome.Refusal> refusal = tunnel.refusal();
+        boolean seemsForeign = refusal.equals(Optional.of(Outcome.Refusal.FOREIGN));
+        if (requestQueue.outages().isForeign(seemsForeign) || (refusal.isPresent() && !seemsForeign)) {
+            refuseAll(refusal.orElseThrow(), "no node serves this client: " + tunnel);
+        }
     }
 
     private void refuseAll(Outcome.Refusal refusal, String reason) {

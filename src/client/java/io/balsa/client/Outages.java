@@ -3,6 +3,8 @@ package io.balsa.client;
 import io.balsa.threads.Log;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
@@ -11,6 +13,9 @@ import java.util.function.Supplier;
  * shard find out whether its set still exists. Thread-safe.
  */
 final class Outages {
+    /** The check of a group that belongs to no set. */
+    static final Future<?> NO_CHECK = CompletableFuture.completedFuture(null);
+
     private static final Log LOG = new Log(Connection.class);
     private static final long LONG = Duration.ofSeconds(10).toNanos();
     private static final long BETWEEN_WARNINGS = Duration.ofMinutes(5).toNanos();
@@ -19,8 +24,9 @@ final class Outages {
     private static final long OVER_AFTER = Duration.ofSeconds(4).toNanos();
 
     private volatile Optional<String> subject = Optional.empty();
-    private volatile Runnable removalCheck = () -> {};
+    private volatile Supplier<Future<?>> removalCheck = () -> NO_CHECK;
     private volatile Optional<String> removal = Optional.empty();
+    private Optional<Future<?>> checkAfterRefusal = Optional.empty();
     private boolean hasBegun;
     private long since;
     private long last;
@@ -31,9 +37,30 @@ final class Outages {
         subject = Optional.of(name);
     }
 
-    /** Sets what runs with each report. It must not block. */
-    void checkRemovalWith(Runnable check) {
+    /**
+     * Sets what runs with each report. It must not block.
+     *
+     * @param check returns the end of a check that has not begun before this call
+     */
+    void checkRemovalWith(Supplier<Future<?>> check) {
         removalCheck = check;
+    }
+
+    /**
+     * Returns whether requests must be refused because the nodes belong to another cluster or group. Nodes say the same
+     * of a removed shard, so the client of a shard first waits for a check that has begun after their answers. Only the
+     * transport calls this, on its own thread.
+     *
+     * @param isRefused whether all nodes say so at present
+     */
+    boolean isForeign(boolean isRefused) {
+        if (!isRefused || removal.isPresent()) {
+            checkAfterRefusal = Optional.empty();
+            return false;
+        }
+        Future<?> next = removalCheck.get();
+        checkAfterRefusal = checkAfterRefusal.or(() -> Optional.of(next));
+        return checkAfterRefusal.get().isDone() && removal.isEmpty();
     }
 
     /** Makes the transport refuse all open and later requests. */
@@ -50,7 +77,7 @@ final class Outages {
     void report(long now, Supplier<String> reason) {
         if (removal.isEmpty()) {
             warnIfDue(now, reason);
-            removalCheck.run();
+            Future<?> unused = removalCheck.get();
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The connections to shards that a client has opened. Each has a session of its own. Thread-safe. */
@@ -30,6 +31,7 @@ final class ShardConnections {
 
     private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile long checkedAt;
+    private volatile CompletableFuture<Void> nextCheck = new CompletableFuture<>();
 
     ShardConnections(ClientEnvironment environment) {
         this.checkedAt = environment.nanos();
@@ -71,20 +73,12 @@ final class ShardConnections {
 
     /**
      * Lets the client of a shard end its requests if its set was removed. The nodes answer for such a shard as for one
-     * that is down, so the main group is asked while a shard does not answer: once a second for all shards together.
+     * that is down or foreign, so the main group is asked while a shard does not serve: once a second for all shards
+     * together.
      */
     void endIfRemoved(ConnectionRuntime parent, String set, Outages ofShard) {
         clients.put(ofShard, set);
-        ofShard.checkRemovalWith(() -> {
-            if (parent.timers().nanos() - checkedAt >= BETWEEN_CHECKS && !isChecking.getAndSet(true)) {
-                parent.survey(BRIEFLY)
-                        .thenAccept(answers -> endRemoved(answers.values()))
-                        .whenComplete((done, silence) -> {
-                            checkedAt = parent.timers().nanos();
-                            isChecking.set(false);
-                        });
-            }
-        });
+        ofShard.checkRemovalWith(() -> checkIfDue(parent));
     }
 
     /**
@@ -93,14 +87,32 @@ final class ShardConnections {
      */
     void endIfOwnSetIsRemoved(ConnectionRuntime client) {
         RequestQueue queue = client.requestQueue();
-        AtomicBoolean isOpen = new AtomicBoolean();
-        queue.outages().checkRemovalWith(() -> client.shard().ifPresent(group -> {
-            if (!isOpen.getAndSet(true)) {
-                ConnectionRuntime main =
-                        client.ofGroup(new Target(queue.target().cluster(), ""), queue.settings());
-                endIfRemoved(main, group.substring(0, group.lastIndexOf('-')), queue.outages());
+        queue.outages().checkRemovalWith(() -> {
+            if (client.shard().isEmpty()) {
+                return Outages.NO_CHECK;
             }
-        }));
+            String group = client.shard().get();
+            ConnectionRuntime main = client.ofGroup(new Target(queue.target().cluster(), ""), queue.settings());
+            endIfRemoved(main, group.substring(0, group.lastIndexOf('-')), queue.outages());
+            return checkIfDue(main);
+        });
+    }
+
+    /** Returns the end of the check that begins now, or else of the next one. */
+    private Future<?> checkIfDue(ConnectionRuntime parent) {
+        if (parent.timers().nanos() - checkedAt < BETWEEN_CHECKS || isChecking.getAndSet(true)) {
+            return nextCheck;
+        }
+        CompletableFuture<Void> check = nextCheck;
+        nextCheck = new CompletableFuture<>();
+        parent.survey(BRIEFLY)
+                .thenAccept(answers -> endRemoved(answers.values()))
+                .whenComplete((done, silence) -> {
+                    checkedAt = parent.timers().nanos();
+                    isChecking.set(false);
+                    check.complete(null);
+                });
+        return check;
     }
 
     private void endRemoved(Collection<AdminReply.Status> answers) {

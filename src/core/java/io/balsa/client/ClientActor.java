@@ -313,6 +313,10 @@ final class ClientActor {
             requestQueue.outages().report(now, () -> dispatcher.reason(now));
         }
         adminRequests.tick();
+        if (requestQueue.outages().isForeign(endpoints.areAllForeign())) {
+            dispatcher.refuseAll(Outcome.Refusal.FOREIGN, dispatcher.reason(now));
+            subscriptions.endAll(new Outcome.Refused<>(Outcome.Refusal.FOREIGN, dispatcher.reason(now)));
+        }
         dispatcher.tick(adminRequests);
         subscriptions.tick();
         return sendPending();

@@ -263,14 +263,14 @@ final class ClientSubscriptions {
         timers.startSingleTimer(state, new RaftClient.OfSubscription(new Silent(state.subscriber)), time);
     }
 
-    /** Ends subscriptions that no server has started in time or can serve any more, and subscribes the others. */
+    /** Ends subscriptions that no server has started in time, and subscribes the others. */
     void tick() {
         if (isIdle()) {
             return;
         }
         long now = adminRequests.nanos();
         List.copyOf(subscriptions.values()).stream()
-                .filter(state -> (!state.begun && state.deadline <= now) || endpoints.areAllForeign())
+                .filter(state -> !state.begun && state.deadline <= now)
                 .forEach(state -> end(state, unserved(state, now)));
         subscribe();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.LogLines;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,20 @@ final class OutagesTest {
                             first -> assertThat(first).contains("for 10 s: no leader is known"),
                             second -> assertThat(second).contains("for 310 s"));
         }
+    }
+
+    @Test
+    void eachRefusalOfAShardStandsOnlyAfterACheckThatHasBegunLater() {
+        CompletableFuture<Void> first = new CompletableFuture<>();
+        outages.checkRemovalWith(() -> first);
+        assertThat(outages.isForeign(true)).isFalse();
+        outages.checkRemovalWith(CompletableFuture::new);
+
+        first.complete(null);
+
+        assertThat(outages.isForeign(true)).isTrue();
+        assertThat(outages.isForeign(false)).isFalse();
+        assertThat(outages.isForeign(true)).as("a later refusal").isFalse();
     }
 
     private void waits(int from, int to, String reason) {

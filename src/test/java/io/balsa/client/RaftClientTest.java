@@ -21,6 +21,7 @@ import io.balsa.role.IdleDrivenTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
@@ -185,6 +186,46 @@ final class RaftClientTest {
                 .answer(new ClientReply.Rejected(request.request(), ClientReply.Reason.FOREIGN, Optional.empty()));
 
         assertThat(((Outcome.Refused<?>) inTime(outcomes)).refusal()).isEqualTo(Outcome.Refusal.FOREIGN);
+    }
+
+    @Test
+    void requestsAreRefusedAtOnceWhenTheLastServerIsOfAnotherClusterToo() {
+        client = KIT.spawn(RaftClient.create(setup("test", SERVER, "pekko://raft@s2:1/user/raft")));
+        client.tell(new RaftClient.Submit(new byte[1], outcomes.getRef()::tell));
+        AdminRequest.GetStatus first = probes.expectMessageClass(AdminRequest.GetStatus.class);
+        AdminRequest.GetStatus second = probes.expectMessageClass(AdminRequest.GetStatus.class);
+        first.replyTo().tell(new AdminReply.Foreign(first.request(), "other", "main"));
+        inTime(probes);
+        outcomes.expectNoMessage(Duration.ZERO); // the other may be of the right one
+        long asked = nanos.get();
+
+        second.replyTo().tell(new AdminReply.Foreign(second.request(), "other", "main"));
+
+        assertThat(((Outcome.Refused<?>) inTime(outcomes)).refusal()).isEqualTo(Outcome.Refusal.FOREIGN);
+        assertThat(Duration.ofNanos(nanos.get() - asked)).isLessThan(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aShardThatIsRefusedAsForeignWaitsToHearWhetherItsSetWasRemoved() {
+        RequestQueue requestQueue = new RequestQueue(SETTINGS, nanos::get);
+        requestQueue.outages().checkRemovalWith(CompletableFuture::new);
+        client = KIT.spawn(RaftClient.create(setup("test"), requestQueue));
+        client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
+        client.tell(new RaftClient.OpenSession(outcomes.getRef()::tell));
+        lead();
+        for (RaftMessage message : server.receiveSeveralMessages(2)) {
+            ClientRequest request = (ClientRequest) message;
+            request.client()
+                    .answer(new ClientReply.Rejected(request.request(), ClientReply.Reason.FOREIGN, Optional.empty()));
+        }
+        inTime(probes);
+        inTime(probes);
+        outcomes.expectNoMessage(Duration.ZERO);
+
+        requestQueue.outages().endWithRemoval("it was removed");
+
+        assertThat(List.of(inTime(outcomes), inTime(outcomes)))
+                .containsOnly(new Outcome.Refused<>(Outcome.Refusal.SET_REMOVED, "it was removed"));
     }
 
     @Test

@@ -169,9 +169,6 @@ public final class RequestDispatcher {
     /** Ends requests whose time is up, detects silent servers, and repeats lost requests. */
     public void tick(Context context) {
         expire(context.nanos());
-        if (endpoints.areAllForeign()) {
-            refuseAll(Outcome.Refusal.FOREIGN, reason(context.nanos()));
-        }
         endpoints.all().forEach(endpoint -> silenceCheck.check(endpoint, context));
         inFlight.select(pending -> pending.isLost(context.nanos())).forEach(this::sendAgainInParts);
         slowQueryCheck.askIfDue(context.target(), context.nanos());

@@ -102,21 +102,6 @@ final class DispatcherFaultsTest {
     }
 
     @Test
-    void whenAllServersAreOfAnotherClusterThatIsSaidAtOnce() {
-        dispatcherHarness.rejects(first, Reason.FOREIGN);
-        dispatcherHarness.passes(Duration.ofMillis(50));
-        assertThat(outcomes).as("the other may be of the right one").isEmpty();
-
-        dispatcherHarness.leads(S2).rejects(dispatcherHarness.getsCommands(S2), Reason.FOREIGN);
-        dispatcherHarness.passes(Duration.ofMillis(50));
-
-        assertThat(outcomes)
-                .hasSize(2)
-                .allMatch(outcome -> outcome instanceof Outcome.Refused<Applied> refused
-                        && refused.refusal() == Outcome.Refusal.FOREIGN);
-    }
-
-    @Test
     void aLeaderThatFallsSilentIsLeftForTheNextWithTheSameSequences() {
         dispatcherHarness.passes(Duration.ofMillis(90));
         assertThat(dispatcherHarness.asked()).as("it may just be slow").isEmpty();

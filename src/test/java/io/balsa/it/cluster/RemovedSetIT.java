@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.client.Connection;
 import io.balsa.client.LogSubscription;
 import io.balsa.client.RefusedException;
+import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.coordination.Candidacy;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.EventReader;
@@ -77,9 +78,7 @@ final class RemovedSetIT {
     @EachClientKind
     void aConnectionToOneShardEndsWithTheCauseToo(ClientKind kind) throws Exception {
         Waiting.served(TypedClient.ofSet(cluster.client(), "lots")::readers);
-        List<String> node = List.of(kind.endpoint(cluster.nodes().get(0)));
-        Target target = new Target(cluster.config().getString("raft.cluster-id"), "lots-1");
-        try (Connection shard = Connection.open(node, target, cluster.config());
+        try (Connection shard = open(kind, "lots-1");
                 Coordination shared = Coordination.of(shard)) {
             Watch watch = shared.map("m").watchAll(change -> {});
             EventReader reader = EventReader.start(TypedClient.of(shard), "mail", Auction.News.class, event -> {});
@@ -91,9 +90,30 @@ final class RemovedSetIT {
             assertIsRefused(reader.whenStopped());
             assertIsRefused(TypedClient.of(shard).readers());
         }
-        try (Connection later = Connection.open(node, target, cluster.config())) {
+        try (Connection later = open(kind, "lots-1")) {
             assertIsRefused(TypedClient.of(later).readers());
         }
+    }
+
+    /** The node knows neither shard, as it knows none of a set that was deleted from its configuration. */
+    @EachClientKind
+    void aShardThatNoNodeKnowsIsForeignUnlessItsSetWasRemoved(ClientKind kind) throws Exception {
+        Waiting.served(TypedClient.ofSet(cluster.client(), "lots")::readers);
+        join(cluster.client().admin().removeSet("lots", true));
+
+        try (Connection removed = open(kind, "lots-7");
+                Connection misspelt = open(kind, "lost-7")) {
+            assertIsRefused(removed.submit(new byte[1]));
+            assertThatThrownBy(() -> join(misspelt.submit(new byte[1])))
+                    .cause()
+                    .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
+                            .isEqualTo(Refusal.FOREIGN));
+        }
+    }
+
+    private Connection open(ClientKind kind, String shard) {
+        Target target = new Target(cluster.config().getString("raft.cluster-id"), shard);
+        return Connection.open(List.of(kind.endpoint(cluster.nodes().get(0))), target, cluster.config());
     }
 
     @EachClientKind
