@@ -24,7 +24,7 @@ final class Outages {
     private static final long OVER_AFTER = Duration.ofSeconds(4).toNanos();
 
     private volatile Optional<String> subject = Optional.empty();
-    private volatile Supplier<Future<?>> removalCheck = () -> NO_CHECK;
+    private volatile RemovalCheck removalCheck = isAwaited -> NO_CHECK;
     private volatile Optional<String> removal = Optional.empty();
     private Optional<Future<?>> checkAfterRefusal = Optional.empty();
     private boolean hasBegun;
@@ -32,17 +32,23 @@ final class Outages {
     private long last;
     private long nextWarning;
 
+    /** Asks the main group whether the set was removed. It must not block. */
+    interface RemovalCheck {
+        /**
+         * Returns the end of a check that has not begun before this call.
+         *
+         * @param isAwaited whether requests wait for it, so that it should begin at once
+         */
+        Future<?> request(boolean isAwaited);
+    }
+
     /** Turns the warnings on. A client that serves no program has none, because its node reports the outage. */
     void logAs(String name) {
         subject = Optional.of(name);
     }
 
-    /**
-     * Sets what runs with each report. It must not block.
-     *
-     * @param check returns the end of a check that has not begun before this call
-     */
-    void checkRemovalWith(Supplier<Future<?>> check) {
+    /** Sets what is requested with each report and refusal. */
+    void checkRemovalWith(RemovalCheck check) {
         removalCheck = check;
     }
 
@@ -58,9 +64,11 @@ final class Outages {
             checkAfterRefusal = Optional.empty();
             return false;
         }
-        Future<?> next = removalCheck.get();
-        checkAfterRefusal = checkAfterRefusal.or(() -> Optional.of(next));
-        return checkAfterRefusal.get().isDone() && removal.isEmpty();
+        if (checkAfterRefusal.filter(Future::isDone).isEmpty()) {
+            Future<?> next = removalCheck.request(true);
+            checkAfterRefusal = checkAfterRefusal.or(() -> Optional.of(next));
+        }
+        return checkAfterRefusal.orElseThrow().isDone() && removal.isEmpty();
     }
 
     /** Makes the transport refuse all open and later requests. */
@@ -77,7 +85,7 @@ final class Outages {
     void report(long now, Supplier<String> reason) {
         if (removal.isEmpty()) {
             warnIfDue(now, reason);
-            Future<?> unused = removalCheck.get();
+            Future<?> unused = removalCheck.request(false);
         }
     }
 

@@ -74,11 +74,11 @@ final class ShardConnections {
     /**
      * Lets the client of a shard end its requests if its set was removed. The nodes answer for such a shard as for one
      * that is down or foreign, so the main group is asked while a shard does not serve: once a second for all shards
-     * together.
+     * together, and at once after a refusal.
      */
     void endIfRemoved(ConnectionRuntime parent, String set, Outages ofShard) {
         clients.put(ofShard, set);
-        ofShard.checkRemovalWith(() -> checkIfDue(parent));
+        ofShard.checkRemovalWith(isAwaited -> checkIfDue(parent, isAwaited));
     }
 
     /**
@@ -87,20 +87,24 @@ final class ShardConnections {
      */
     void endIfOwnSetIsRemoved(ConnectionRuntime client) {
         RequestQueue queue = client.requestQueue();
-        queue.outages().checkRemovalWith(() -> {
+        AtomicBoolean isOpen = new AtomicBoolean();
+        queue.outages().checkRemovalWith(isAwaited -> {
             if (client.shard().isEmpty()) {
                 return Outages.NO_CHECK;
+            } else if (isOpen.getAndSet(true)) {
+                return nextCheck;
             }
             String group = client.shard().get();
             ConnectionRuntime main = client.ofGroup(new Target(queue.target().cluster(), ""), queue.settings());
             endIfRemoved(main, group.substring(0, group.lastIndexOf('-')), queue.outages());
-            return checkIfDue(main);
+            return checkIfDue(main, isAwaited);
         });
     }
 
     /** Returns the end of the check that begins now, or else of the next one. */
-    private Future<?> checkIfDue(ConnectionRuntime parent) {
-        if (parent.timers().nanos() - checkedAt < BETWEEN_CHECKS || isChecking.getAndSet(true)) {
+    private Future<?> checkIfDue(ConnectionRuntime parent, boolean isAwaited) {
+        boolean isDue = isAwaited || parent.timers().nanos() - checkedAt >= BETWEEN_CHECKS;
+        if (!isDue || isChecking.getAndSet(true)) {
             return nextCheck;
         }
         CompletableFuture<Void> check = nextCheck;

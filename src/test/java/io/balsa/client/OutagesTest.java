@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.LogLines;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,15 +35,30 @@ final class OutagesTest {
     @Test
     void eachRefusalOfAShardStandsOnlyAfterACheckThatHasBegunLater() {
         CompletableFuture<Void> first = new CompletableFuture<>();
-        outages.checkRemovalWith(() -> first);
+        outages.checkRemovalWith(isAwaited -> first);
         assertThat(outages.isForeign(true)).isFalse();
-        outages.checkRemovalWith(CompletableFuture::new);
+        outages.checkRemovalWith(isAwaited -> new CompletableFuture<>());
 
         first.complete(null);
 
         assertThat(outages.isForeign(true)).isTrue();
         assertThat(outages.isForeign(false)).isFalse();
         assertThat(outages.isForeign(true)).as("a later refusal").isFalse();
+    }
+
+    @Test
+    void onlyARefusalThatWaitsForACheckHurriesIt() {
+        List<Boolean> requests = new ArrayList<>();
+        outages.checkRemovalWith(isAwaited -> {
+            requests.add(isAwaited);
+            return Outages.NO_CHECK;
+        });
+
+        waits(0, 0, "no leader is known");
+        assertThat(outages.isForeign(true)).isTrue();
+        assertThat(outages.isForeign(true)).isTrue();
+
+        assertThat(requests).containsExactly(false, true);
     }
 
     private void waits(int from, int to, String reason) {

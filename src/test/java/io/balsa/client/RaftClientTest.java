@@ -208,7 +208,7 @@ final class RaftClientTest {
     @Test
     void aShardThatIsRefusedAsForeignWaitsToHearWhetherItsSetWasRemoved() {
         RequestQueue requestQueue = new RequestQueue(SETTINGS, nanos::get);
-        requestQueue.outages().checkRemovalWith(CompletableFuture::new);
+        requestQueue.outages().checkRemovalWith(isAwaited -> new CompletableFuture<>());
         client = KIT.spawn(RaftClient.create(setup("test"), requestQueue));
         client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
         client.tell(new RaftClient.OpenSession(outcomes.getRef()::tell));
