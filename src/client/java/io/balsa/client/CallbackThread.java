@@ -278,8 +278,11 @@ final class CallbackThread {
     /** Completes after the waiting answers, and after those that their callbacks add. */
     private CompletionStage<Void> drained(int hops) {
         CompletableFuture<Void> behind = new CompletableFuture<>();
+        // Attached first, so that it runs between two answers. Another thread would miss the one that is running.
+        CompletionStage<Void> all =
+                behind.thenCompose(reached -> hops > 1 && waitingBytes > 0 ? drained(hops - 1) : behind);
         execute(() -> behind.complete(null));
-        return behind.thenCompose(reached -> hops > 1 && waitingBytes > 0 ? drained(hops - 1) : behind);
+        return all;
     }
 
     private void add(Answer<?> answer) {
