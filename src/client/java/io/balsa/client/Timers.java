@@ -170,6 +170,12 @@ public final class Timers {
         Future<?> unused = future.whenComplete((value, failure) -> lifetime.removeListener(listener));
     }
 
+    /** Fails a future with an {@link UnavailableException} at the end, unless it completes before. Returns it. */
+    public <T> CompletableFuture<T> failAtEnd(CompletableFuture<T> future) {
+        atEnd(future, reason -> future.completeExceptionally(new UnavailableException(reason)));
+        return future;
+    }
+
     /** Ends timers that do not belong to a connection. */
     public void close(String reason) {
         lifetime.close(reason);

@@ -95,8 +95,7 @@ public final class Watch implements AutoCloseable {
                         timers.environment().watches())
                 .thenCompose(begun -> current)
                 .toCompletableFuture();
-        timers.atEnd(result, reason -> result.completeExceptionally(new UnavailableException(reason)));
-        return result;
+        return timers.failAtEnd(result);
     }
 
     /**

@@ -64,7 +64,12 @@ final class GroupEvents<E> implements EventFeed<E> {
         this.register = register;
         this.wanted = wanted;
         this.confirmations = new Confirmations(client, position -> send(position, hasBookmark));
-        this.registered = register.get().toCompletableFuture();
+        this.registered = register();
+    }
+
+    /** The command goes on when a shared connection is closed, but nothing may wait for it any longer. */
+    private CompletableFuture<Long> register() {
+        return timers.failAtEnd(register.get().toCompletableFuture());
     }
 
     /** A cluster that cannot keep the stored position must keep the events after it instead. */
@@ -107,7 +112,7 @@ final class GroupEvents<E> implements EventFeed<E> {
     /** Asks again where the reader goes on, before the first {@link #next}. An operator may have moved it since. */
     synchronized void registerAgain() {
         if (!closed) {
-            registered = register.get().toCompletableFuture();
+            registered = register();
         }
     }
 
@@ -118,7 +123,7 @@ final class GroupEvents<E> implements EventFeed<E> {
             return CompletableFuture.failedFuture(closedException());
         }
         if (registered.isCompletedExceptionally()) {
-            registered = register.get().toCompletableFuture();
+            registered = register();
         }
         return registered;
     }

@@ -14,6 +14,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.threads.ClientEnvironment;
 import io.balsa.typed.EncodedClient;
+import io.balsa.typed.TypedClient;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.Ticket;
 import io.balsa.typed.protocol.WaitingQuery;
@@ -36,15 +37,18 @@ final class CloseWhileWaitingTest {
     private static final String ADDRESS = "n1:7051";
 
     private final Queue<Consumer<? super Outcome<Applied>>> queries = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> atNextClockReading = new ConcurrentLinkedQueue<>();
+    private CompletableFuture<Void> serversAreKnown = CompletableFuture.completedFuture(null);
     private final Connection connection = ConnectionRuntime.owning(
             new Silent(),
             new RequestQueue(new ClientSettings(LONG, 8, 1 << 20, 1 << 20, 100, false), new WithoutTimer()));
     private final EncodedClient client = new EncodedClient(connection);
 
     /** No pause can end by itself during a test, however slow the host is. */
-    private static final class WithoutTimer implements ClientEnvironment {
+    private final class WithoutTimer implements ClientEnvironment {
         @Override
         public long nanos() {
+            Optional.ofNullable(atNextClockReading.poll()).ifPresent(Runnable::run);
             return System.nanoTime();
         }
 
@@ -64,7 +68,7 @@ final class CloseWhileWaitingTest {
 
         @Override
         public void listServers(Consumer<? super Outcome<List<String>>> answer) {
-            answer.accept(new Outcome.Done<>(List.of(ADDRESS)));
+            Future<?> unused = serversAreKnown.thenRun(() -> answer.accept(new Outcome.Done<>(List.of(ADDRESS))));
         }
 
         /** The only member is being refilled, and is not ready for anything else. */
@@ -121,6 +125,36 @@ final class CloseWhileWaitingTest {
     @Test
     void aSetThatIsNotPlacedYet() {
         closeFails(connection.shards("orders"), UnavailableException.class);
+    }
+
+    /** The client's thread is between an answer and the next timer, so neither of them is open. */
+    @Test
+    void aSetOfAShareWhoseSurveyIsJustBeingAnswered() {
+        Connection share = connection.runtime().share();
+        serversAreKnown = new CompletableFuture<>();
+        CompletableFuture<Shards> set = share.shards("orders").toCompletableFuture();
+        CompletableFuture<Boolean> hadEnded = new CompletableFuture<>();
+        atNextClockReading.add(() -> {
+            share.close();
+            hadEnded.complete(set.isCompletedExceptionally());
+        });
+
+        serversAreKnown.complete(null);
+
+        assertThat(hadEnded).isCompletedWithValue(true);
+        connection.close();
+    }
+
+    @Test
+    void eventsOfAShareWhoseReaderIsBeingAdded() {
+        record Shipped(String order) {}
+        Connection share = connection.runtime().share();
+        var events = TypedClient.of(share).events("mail", Shipped.class).next(LONG);
+
+        share.close();
+
+        assertThat(events).isCompletedExceptionally();
+        connection.close();
     }
 
     @Test
