@@ -47,13 +47,13 @@ final class ShardConnections {
         if (sets.containsKey(name)) {
             return CompletableFuture.completedFuture(sets.get(name));
         }
-        Timers timers = parent.timers();
-        return timers.failAtEnd(timers.repeat(
-                PAUSE,
-                () -> parent.survey(BRIEFLY).thenApply(answers -> find(parent, name, answers.values())),
-                last -> last.failure() instanceof UnavailableException unavailable
-                        && unavailable.lacksSet()
-                        && !timers.hasPassed(deadline)));
+        return parent.timers()
+                .repeat(
+                        PAUSE,
+                        () -> parent.survey(BRIEFLY).thenApply(answers -> find(parent, name, answers.values())),
+                        last -> last.failure() instanceof UnavailableException unavailable
+                                && unavailable.lacksSet()
+                                && !parent.timers().hasPassed(deadline));
     }
 
     private Shards find(ConnectionRuntime parent, String name, Collection<AdminReply.Status> answers) {

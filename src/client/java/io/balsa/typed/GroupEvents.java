@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Timers;
@@ -69,7 +70,11 @@ final class GroupEvents<E> implements EventFeed<E> {
 
     /** The command goes on when a shared connection is closed, but nothing may wait for it any longer. */
     private CompletableFuture<Long> register() {
-        return timers.failAtEnd(register.get().toCompletableFuture());
+        Connection connection = client.connection();
+        return connection.isClosed()
+                ? CompletableFuture.failedFuture(
+                        new UnavailableException(connection.runtime().closedReason()))
+                : timers.failAtEnd(register.get().toCompletableFuture());
     }
 
     /** A cluster that cannot keep the stored position must keep the events after it instead. */
