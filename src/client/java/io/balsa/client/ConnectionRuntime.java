@@ -244,7 +244,8 @@ public final class ConnectionRuntime {
         }
         callbacks.ifPresent(thread -> {
             long end = timers.deadline(CALLBACKS_TIMEOUT);
-            environment().awaitTimer(CALLBACKS_TIMEOUT); // an action that has begun fails its stage by itself
+            lifetime().awaitDeliveries(CALLBACKS_TIMEOUT);
+            environment().awaitTimer(timers.left(end)); // an action that has begun fails its stage by itself
             thread.awaitCallbacks(timers.left(end));
             shards.all().forEach(shard -> shard.callbacks.orElseThrow().awaitCallbacks(timers.left(end)));
             OwnThreads.endIdle();

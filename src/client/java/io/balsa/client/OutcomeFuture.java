@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A future that is completed by an {@link Outcome}. Failures become the exceptions of this package. */
-final class OutcomeFuture<T> extends CompletableFuture<T> implements Consumer<Outcome<T>> {
+class OutcomeFuture<T> extends CompletableFuture<T> implements Consumer<Outcome<T>> {
     @Override
     public void accept(Outcome<T> outcome) {
         if (outcome instanceof Outcome.Done<T> done) {

@@ -1,11 +1,17 @@
 package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
+import io.balsa.threads.Waits;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -17,8 +23,23 @@ final class PendingFutures {
     /** The listeners of the open futures and sessions. Each is called with the reason when the client is closed. */
     private final Set<Consumer<String>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
+    /** The threads that are completing a future. Each key completes when the dependent actions have run. */
+    private final Map<CompletableFuture<Void>, Thread> deliveries = new ConcurrentHashMap<>();
+
     /** Empty until the client is closed. */
     private volatile String reason = "";
+
+    private final class Tracked<T> extends OutcomeFuture<T> {
+        @Override
+        public boolean complete(T value) {
+            return deliver(() -> super.complete(value));
+        }
+
+        @Override
+        public boolean completeExceptionally(Throwable failure) {
+            return deliver(() -> super.completeExceptionally(failure));
+        }
+    }
 
     /**
      * Sends a request and returns its future, which fails at once when the client is closed.
@@ -26,7 +47,7 @@ final class PendingFutures {
      * @param cutOff makes the outcome from the reason, if the client is closed after the request was sent
      */
     <T> CompletionStage<T> open(Consumer<OutcomeFuture<T>> request, Function<String, Outcome<T>> cutOff) {
-        OutcomeFuture<T> future = new OutcomeFuture<>();
+        OutcomeFuture<T> future = new Tracked<>();
         Consumer<String> end = why -> future.accept(cutOff.apply(why));
         open.add(end);
         // Checked after adding the future, because close() may have run before.
@@ -36,6 +57,29 @@ final class PendingFutures {
             request.accept(future);
         }
         return future.whenComplete((value, failure) -> open.remove(end));
+    }
+
+    private boolean deliver(BooleanSupplier completion) {
+        CompletableFuture<Void> delivery = new CompletableFuture<>();
+        deliveries.put(delivery, Thread.currentThread());
+        try {
+            return completion.getAsBoolean();
+        } finally {
+            deliveries.remove(delivery);
+            delivery.complete(null);
+        }
+    }
+
+    /**
+     * Waits until other threads have passed on the answers that {@link #close} came too late for. Until then, a stage
+     * that depends on such an answer is still pending.
+     */
+    void awaitDeliveries(Duration limit) {
+        CompletableFuture<?>[] others = deliveries.entrySet().stream()
+                .filter(delivery -> !delivery.getValue().equals(Thread.currentThread()))
+                .map(Map.Entry::getKey)
+                .toArray(CompletableFuture<?>[]::new);
+        Waits.uninterruptibly(CompletableFuture.allOf(others), limit);
     }
 
     /** Calls a listener with the reason when the client is closed, perhaps twice, unless it is removed before. */

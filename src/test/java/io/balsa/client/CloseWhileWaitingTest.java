@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -133,15 +134,18 @@ final class CloseWhileWaitingTest {
         Connection share = connection.runtime().share();
         serversAreKnown = new CompletableFuture<>();
         CompletableFuture<Shards> set = share.shards("orders").toCompletableFuture();
-        CompletableFuture<Boolean> hadEnded = new CompletableFuture<>();
+        CompletableFuture<Void> isPreempted = new CompletableFuture<>();
         atNextClockReading.add(() -> {
-            share.close();
-            hadEnded.complete(set.isCompletedExceptionally());
+            isPreempted.complete(null);
+            Waiting.join(new CompletableFuture<Void>().completeOnTimeout(null, 150, TimeUnit.MILLISECONDS));
         });
+        CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> serversAreKnown.complete(null));
+        Waiting.join(isPreempted);
 
-        serversAreKnown.complete(null);
+        share.close();
 
-        assertThat(hadEnded).isCompletedWithValue(true);
+        assertThat(set).isCompletedExceptionally();
+        Waiting.join(answered);
         connection.close();
     }
 
