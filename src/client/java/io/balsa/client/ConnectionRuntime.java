@@ -245,6 +245,7 @@ public final class ConnectionRuntime {
         callbacks.ifPresent(thread -> {
             long end = timers.deadline(CALLBACKS_TIMEOUT);
             lifetime().awaitDeliveries(CALLBACKS_TIMEOUT);
+            shards.all().forEach(shard -> shard.futures.awaitDeliveries(timers.left(end)));
             environment().awaitTimer(timers.left(end)); // an action that has begun fails its stage by itself
             thread.awaitCallbacks(timers.left(end));
             shards.all().forEach(shard -> shard.callbacks.orElseThrow().awaitCallbacks(timers.left(end)));

@@ -72,7 +72,7 @@ public final class KeptSession implements AutoCloseable {
         this.renewAfter = Math.min(lifetime / 3, TimeUnit.NANOSECONDS.convert(interval));
         this.inShards = new ShardSessions(this, granted);
         this.renewedAt = openedAt;
-        this.commands = new SessionCommands(this, connection.runtime().transport(), timers);
+        this.commands = new SessionCommands(this, connection.runtime(), timers);
     }
 
     /**

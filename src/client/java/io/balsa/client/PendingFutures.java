@@ -59,6 +59,14 @@ final class PendingFutures {
         return future.whenComplete((value, failure) -> open.remove(end));
     }
 
+    /** Wraps the receiver of an answer that has no future here, so that {@link #awaitDeliveries} waits for it too. */
+    <T> Consumer<T> tracked(Consumer<T> receiver) {
+        return answer -> deliver(() -> {
+            receiver.accept(answer);
+            return true;
+        });
+    }
+
     private boolean deliver(BooleanSupplier completion) {
         CompletableFuture<Void> delivery = new CompletableFuture<>();
         deliveries.put(delivery, Thread.currentThread());

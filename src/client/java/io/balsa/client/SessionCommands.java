@@ -26,6 +26,7 @@ final class SessionCommands {
 
     private final KeptSession session;
     private final Transport transport;
+    private final PendingFutures ofConnection;
     private final Timers timers;
 
     /** Commands without a final answer, by sequence. */
@@ -48,9 +49,10 @@ final class SessionCommands {
      */
     private record Sent(byte[] command, CompletableFuture<Applied> future, boolean insists) {}
 
-    SessionCommands(KeptSession session, Transport transport, Timers timers) {
+    SessionCommands(KeptSession session, ConnectionRuntime connection, Timers timers) {
         this.session = session;
-        this.transport = transport;
+        this.transport = connection.transport();
+        this.ofConnection = connection.lifetime();
         this.timers = timers;
     }
 
@@ -126,7 +128,11 @@ final class SessionCommands {
             first = open.firstKey();
         }
         transport.submitKept(
-                session.id(), sequence, first, sent.command(), outcome -> onOutcome(sequence, sentAt, outcome));
+                session.id(),
+                sequence,
+                first,
+                sent.command(),
+                ofConnection.<Outcome<Applied>>tracked(outcome -> onOutcome(sequence, sentAt, outcome)));
         return true;
     }
 

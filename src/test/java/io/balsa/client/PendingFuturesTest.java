@@ -3,9 +3,13 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.delivery.Outcome;
+import io.balsa.it.fixture.Waiting;
+import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** No future stays open after its client has ended, whenever and however that happened. */
@@ -51,6 +55,31 @@ final class PendingFuturesTest {
         futures.close("the client is closed");
 
         assertThat(kept.toCompletableFuture()).isCompletedWithValue(7L);
+    }
+
+    @Test
+    void anAnswerThatAnotherThreadIsPassingOnIsAwaited() {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Long> stage = new CompletableFuture<>();
+        Consumer<Long> receiver = futures.tracked(answer -> {
+            begun.complete(null);
+            Waits.uninterruptibly(stage, Duration.ofMillis(150));
+            stage.complete(answer);
+        });
+        CompletableFuture<Void> delivered = CompletableFuture.runAsync(() -> receiver.accept(7L));
+        Waiting.join(begun);
+
+        futures.awaitDeliveries(Waiting.LIMIT);
+
+        assertThat(stage).isCompletedWithValue(7L);
+        Waiting.join(delivered);
+    }
+
+    @Test
+    void aReceiverDoesNotWaitForItself() {
+        Consumer<Long> receiver = futures.tracked(answer -> futures.awaitDeliveries(Waiting.LIMIT.multipliedBy(2)));
+
+        assertThat(CompletableFuture.runAsync(() -> receiver.accept(7L))).succeedsWithin(Waiting.LIMIT);
     }
 
     private CompletionStage<Long> open() {
