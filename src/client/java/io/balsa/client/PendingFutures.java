@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,11 +22,16 @@ final class PendingFutures {
     /** The listeners of the open futures and sessions. Each is called with the reason when the client is closed. */
     private final Set<Consumer<String>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
-    /** The threads that are completing a future. Each key completes when the dependent actions have run. */
-    private final Map<CompletableFuture<Void>, Thread> deliveries = new ConcurrentHashMap<>();
+    private final Set<Delivery> deliveries = ConcurrentHashMap.newKeySet();
 
     /** Empty until the client is closed. */
     private volatile String reason = "";
+
+    /** A thread completes a future, and runs the actions that depend on it. */
+    private static final class Delivery {
+        private final Thread thread = Thread.currentThread();
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    }
 
     private final class Tracked<T> extends OutcomeFuture<T> {
         @Override
@@ -68,13 +72,13 @@ final class PendingFutures {
     }
 
     private boolean deliver(BooleanSupplier completion) {
-        CompletableFuture<Void> delivery = new CompletableFuture<>();
-        deliveries.put(delivery, Thread.currentThread());
+        Delivery delivery = new Delivery();
+        deliveries.add(delivery);
         try {
             return completion.getAsBoolean();
         } finally {
             deliveries.remove(delivery);
-            delivery.complete(null);
+            delivery.ended.complete(null);
         }
     }
 
@@ -83,9 +87,9 @@ final class PendingFutures {
      * that depends on such an answer is still pending.
      */
     void awaitDeliveries(Duration limit) {
-        CompletableFuture<?>[] others = deliveries.entrySet().stream()
-                .filter(delivery -> !delivery.getValue().equals(Thread.currentThread()))
-                .map(Map.Entry::getKey)
+        CompletableFuture<?>[] others = deliveries.stream()
+                .filter(delivery -> !delivery.thread.equals(Thread.currentThread()))
+                .map(delivery -> delivery.ended)
                 .toArray(CompletableFuture<?>[]::new);
         Waits.uninterruptibly(CompletableFuture.allOf(others), limit);
     }
