@@ -49,8 +49,11 @@ public final class FormatLevel {
      */
     public static final int SEVENTH = 7;
 
+    /** A session applies its client's commands in the order of their sequence numbers. */
+    public static final int EIGHTH = 8;
+
     /** The newest level that this version can read. */
-    public static final int NEWEST = SEVENTH;
+    public static final int NEWEST = EIGHTH;
 
     private FormatLevel() {}
 }
