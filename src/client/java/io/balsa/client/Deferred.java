@@ -25,7 +25,7 @@ public final class Deferred<T> {
     private final Supplier<CompletionStage<T>> fetch;
     private List<Waiting<T, ?>> waiting = new ArrayList<>();
     private long waitingBytes;
-    private boolean isFetching;
+    private volatile boolean isFetching;
 
     /** Null until it is fetched, and all requests that have waited are sent. */
     private volatile T value;
@@ -69,6 +69,11 @@ public final class Deferred<T> {
         return Optional.ofNullable(value);
     }
 
+    /** Returns whether requests wait for the value. */
+    boolean isFetching() {
+        return value == null && isFetching;
+    }
+
     /** Does {@link #send(int, Function)} for a small request. */
     public <R> CompletionStage<R> send(Function<T, ? extends CompletionStage<R>> request) {
         return send(0, request);
@@ -94,7 +99,7 @@ public final class Deferred<T> {
         } else if (waitingBytes > runtime.requestQueue().settings().maxPendingBytes()) {
             return () -> next.result()
                     .completeExceptionally(new UnavailableException(
-                            "busy: requests of more than raft.client.max-pending wait for the shards to be found"));
+                            "busy: requests of more than raft.client.max-pending wait for a first answer"));
         }
         waiting.add(next);
         waitingBytes += bytes + REQUEST_OVERHEAD;

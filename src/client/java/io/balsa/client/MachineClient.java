@@ -9,7 +9,6 @@ import io.balsa.model.MachineAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** What {@link BalsaClient#machine} returns: the client of one of several state machines. */
@@ -32,24 +31,25 @@ public final class MachineClient implements BalsaClient {
         byte[] addressed = MachineAddress.put(name, command);
         // A kept session needs no check for named machines: a cluster that has opened one supports them.
         return session.map(kept -> kept.submit(addressed).thenApply(this::known))
-                .orElseGet(() -> request(direct -> direct.submit(addressed)));
+                .orElseGet(() -> request(
+                        command, direct -> direct.runtime().requestQueue().submit(addressed)));
     }
 
     /**
      * Applies a command at most once for this session and sequence; see {@link Connection#submit(long, long, byte[])}.
      */
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
-        return request(direct -> direct.submit(session, sequence, MachineAddress.put(name, command)));
+        return request(command, direct -> direct.submit(session, sequence, MachineAddress.put(name, command)));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
-        return request(direct -> direct.read(MachineAddress.put(name, query), consistency));
+        return request(query, direct -> direct.read(MachineAddress.put(name, query), consistency));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Duration maxAge) {
-        return request(direct -> direct.read(MachineAddress.put(name, query), maxAge));
+        return request(query, direct -> direct.read(MachineAddress.put(name, query), maxAge));
     }
 
     /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
@@ -60,14 +60,17 @@ public final class MachineClient implements BalsaClient {
 
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
-        return request(direct -> direct.await(MachineAddress.put(name, query), wait));
+        return request(query, direct -> direct.await(MachineAddress.put(name, query), wait));
     }
 
     /** Does {@link #await} with the weaker promises of {@link Transport#follow}. */
     @InternalApi
     public CompletionStage<Applied> follow(byte[] query, Duration wait) {
         byte[] addressed = MachineAddress.put(name, query);
-        return sendWaitingQuery((transport, answer) -> transport.follow(addressed, wait, answer));
+        ConnectionRuntime runtime = connection.runtime().direct().runtime();
+        return request(
+                query,
+                direct -> runtime.sendHarmless(answer -> runtime.transport().follow(addressed, wait, answer)));
     }
 
     @Override
@@ -91,17 +94,10 @@ public final class MachineClient implements BalsaClient {
         return connection;
     }
 
-    private CompletionStage<Applied> sendWaitingQuery(BiConsumer<Transport, OutcomeFuture<Applied>> query) {
-        ConnectionRuntime runtime = connection.runtime().direct().runtime();
-        return request(direct -> runtime.sendHarmless(answer -> query.accept(runtime.transport(), answer)));
-    }
-
-    private CompletionStage<Applied> request(Function<Connection, CompletionStage<Applied>> request) {
-        Connection direct = connection.runtime().direct();
-        return connection.runtime().beginForProgram(() -> direct.runtime()
-                .requireNamedMachines()
-                .thenCompose(supported -> request.apply(direct))
-                .thenApply(this::known));
+    private CompletionStage<Applied> request(byte[] content, Function<Connection, CompletionStage<Applied>> request) {
+        ConnectionRuntime runtime = connection.runtime();
+        return runtime.beginForProgram(
+                () -> runtime.namedMachines().send(content.length, request).thenApply(this::known));
     }
 
     private Applied known(Applied answer) {

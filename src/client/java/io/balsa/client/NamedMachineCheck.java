@@ -2,37 +2,38 @@ package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.model.FormatLevel;
+import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /**
  * Finds out whether all nodes know named machines; an older one would give every command to its only machine. After a
  * success it does not ask again, because a cluster never returns to an older format level.
  */
 final class NamedMachineCheck {
-    private final AtomicReference<CompletableFuture<Void>> last = new AtomicReference<>();
+    private final Deferred<Connection> checked;
 
-    CompletionStage<Void> require(Connection direct) {
-        CompletableFuture<Void> known = last.get();
-        if (known != null && !known.isCompletedExceptionally()) {
-            return known;
-        }
-        CompletableFuture<Void> asked = new CompletableFuture<>();
-        if (!last.compareAndSet(known, asked)) {
-            return require(direct);
-        }
-        ask(direct).whenComplete((supported, failure) -> {
-            if (failure == null) {
-                asked.complete(null);
-            } else if (failure.getCause() instanceof OutcomeUnknownException unknown) {
-                asked.completeExceptionally(new UnavailableException(unknown.getMessage())); // no command was sent
-            } else {
-                asked.completeExceptionally(failure);
-            }
-        });
-        return asked;
+    NamedMachineCheck(Connection connection) {
+        this.checked = new Deferred<>(connection, () -> ask(connection).thenApply(supported -> connection));
+    }
+
+    /** Sends a request of about this size when the check has succeeded. Requests wait for that in their order. */
+    <T> CompletionStage<T> send(int bytes, Function<Connection, CompletionStage<T>> request) {
+        return checked.send(bytes, request);
+    }
+
+    boolean isUnderWay() {
+        return checked.isFetching();
+    }
+
+    /** Completes when the requests that wait for the check are sent or refused, and fails with them in an outage. */
+    CompletionStage<Void> awaitTurn(int bytes) {
+        return checked.<Void>send(bytes, supported -> CompletableFuture.completedFuture(null))
+                .exceptionallyCompose(failure -> Waits.causeOf(failure) instanceof RefusedException
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /**

@@ -75,7 +75,7 @@ final class Context {
 
     /** Returns a living session in the group of a key or a lock. */
     CompletableFuture<KeptSession> sessionFor(byte[] name) {
-        return inGroupOf(name, group -> session.in(group.connection()).copy()).toCompletableFuture();
+        return inGroupOf(name, group -> session.in(group.connection())).toCompletableFuture();
     }
 
     /** Returns the client whose stages complete on its own thread. No code of the program may depend on them. */

@@ -1,16 +1,20 @@
 package io.balsa.coordination;
 
 import io.balsa.client.Connection;
+import io.balsa.client.Deferred;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.threads.Log;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -32,6 +36,7 @@ final class CurrentSession {
     private final Listeners listeners;
     private final List<Consumer<String>> onLost = new CopyOnWriteArrayList<>();
     private final Map<Connection, CompletableFuture<KeptSession>> current = new LinkedHashMap<>();
+    private final Map<Connection, Deferred<KeptSession>> turns = new HashMap<>();
     private volatile boolean closed;
     private volatile boolean logsLoss = true;
 
@@ -57,21 +62,28 @@ final class CurrentSession {
     }
 
     /**
-     * Returns a session that is alive. Threads that ask at the same time get the same one. The outcome is never
-     * unknown: a session whose id has not arrived holds nothing.
+     * Returns a session that is alive. Threads that ask at the same time get the same one, in the order of their calls.
+     * The outcome is never unknown: a session whose id has not arrived holds nothing.
      */
-    synchronized CompletableFuture<KeptSession> in(Connection group) {
+    CompletionStage<KeptSession> in(Connection group) {
+        return turnsIn(group)
+                .map(waiting -> waiting.send(CompletableFuture::completedFuture))
+                .orElseGet(() ->
+                        CompletableFuture.failedFuture(new UnavailableException("the coordination client is closed")));
+    }
+
+    private synchronized Optional<Deferred<KeptSession>> turnsIn(Connection group) {
         if (closed) {
-            return CompletableFuture.failedFuture(new UnavailableException("the coordination client is closed"));
+            return Optional.empty();
         }
         if (!current.containsKey(group) || hasEnded(current.get(group))) {
-            current.put(
-                    group,
-                    KeptSession.open(group, timeToLive, renewalInterval)
-                            .handle((session, failure) -> onOpened(group, session, failure))
-                            .toCompletableFuture());
+            CompletableFuture<KeptSession> opening = KeptSession.open(group, timeToLive, renewalInterval)
+                    .handle((session, failure) -> onOpened(group, session, failure))
+                    .toCompletableFuture();
+            current.put(group, opening);
+            turns.put(group, new Deferred<>(group, () -> opening));
         }
-        return current.get(group);
+        return Optional.of(turns.get(group));
     }
 
     private KeptSession onOpened(Connection group, KeptSession session, Throwable failure) {

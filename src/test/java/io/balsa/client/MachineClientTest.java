@@ -9,6 +9,8 @@ import io.balsa.client.delivery.Call;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.SendQueue;
 import io.balsa.config.ClientSettings;
+import io.balsa.coordination.Coordination;
+import io.balsa.coordination.SharedMap;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import java.time.Duration;
@@ -64,6 +66,43 @@ final class MachineClientTest {
                 .extracting(call -> MachineAddress.name(call.bytes()))
                 .containsExactly("stock", "stock");
         client.expectNoMessage(Duration.ZERO);
+    }
+
+    @Test
+    void commandsKeepTheirOrderWhileTheClusterIsAsked() {
+        stock.submit(new byte[] {1});
+        connection.machine("prices").submit(new byte[] {2});
+        connection.submit(new byte[] {3});
+        stock.submit(new byte[] {4});
+        answer(new SessionOpened(1, 77, Optional.of(1000L)));
+
+        assertThat(queued())
+                .extracting(call -> (int) call.bytes()[call.bytes().length - 1])
+                .containsExactly(1, 2, 3, 4);
+    }
+
+    @Test
+    void aClusterThatKnowsNoNamesStillGetsTheOtherCommands() {
+        stock.submit(new byte[1]);
+        connection.submit(PARCEL);
+        answer(new SessionOpened(1, 77));
+
+        assertThat(queued()).extracting(Call::bytes).containsExactly(PARCEL);
+    }
+
+    @Test
+    void valuesOfASessionKeepTheirOrderWhileItIsOpened() {
+        SharedMap map = Coordination.of(connection).map("m");
+        List<String> values = List.of("first", "second", "third");
+        values.forEach(value -> map.putWhileAliveAsync("key", value));
+        answer(new SessionOpened(1, 77, Optional.of(3_600_000L)));
+
+        for (String value : values) {
+            assertThat(client.expectMessageClass(ReadableTransport.SubmitKept.class)
+                            .command())
+                    .asString(UTF_8)
+                    .contains(value);
+        }
     }
 
     @Test
