@@ -26,7 +26,8 @@ import java.util.concurrent.CompletionStage;
  */
 public interface BalsaClient extends ConnectionSource {
     /**
-     * Commits and applies a command, exactly once.
+     * Commits and applies a command, exactly once. It is never applied behind a later command of this client, even if
+     * its outcome is unknown. If it fails, later commands may still be applied.
      *
      * @param command must not be changed afterwards; at most {@code raft.max-command-size} bytes
      * @return the command's index in the log, and the reply of the state machine. Fails immediately while requests of

@@ -6,6 +6,7 @@ import io.balsa.model.MachineAddress;
 import io.balsa.threads.Backoff;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,8 @@ import java.util.function.LongConsumer;
 
 /**
  * The commands of a {@link KeptSession}. Each gets a sequence, and is sent again until it has a final answer or the
- * session ends. The session calls this class under its lock, so this class never calls the session under its own.
+ * session ends. The cluster applies them in the order of their sequences, so they are sent in that order. The session
+ * calls this class under its lock, so this class never calls the session under its own.
  */
 final class SessionCommands {
     /** The shortest pause before a repetition or a renewal. */
@@ -32,7 +34,17 @@ final class SessionCommands {
     /** Commands without a final answer, by sequence. */
     private final TreeMap<Long, Sent> open = new TreeMap<>();
 
+    /** The sequences to send now. One thread at a time sends them. */
+    private final TreeSet<Long> due = new TreeSet<>();
+
+    /** The sequences to send after the current pause. */
+    private final TreeSet<Long> paused = new TreeSet<>();
+
+    private boolean isSending;
     private long nextSequence = 1;
+
+    /** The highest sequence that was refused, perhaps before it reached the log; 0 if none was. */
+    private long lastRefused;
 
     /** Why the session has ended; empty while it has not. */
     private String reason = "";
@@ -57,15 +69,18 @@ final class SessionCommands {
     }
 
     CompletionStage<Applied> submit(byte[] command, boolean insists) {
-        return submit(command, insists, this::send);
+        return submit(command, insists, sequence -> {});
     }
 
     CompletionStage<Applied> submitRenewal() {
-        return submit(MachineAddress.renewal(), true, this::sendRenewal);
+        return submit(MachineAddress.renewal(), true, this::repeatRenewal);
     }
 
-    /** Gives the command a sequence, and passes that to {@code sender}. */
-    private CompletionStage<Applied> submit(byte[] command, boolean insists, LongConsumer sender) {
+    /**
+     * Gives the command a sequence, sends it, and passes the sequence to {@code then}. An ordinary command waits behind
+     * those that pause, because the cluster would refuse it without them.
+     */
+    private CompletionStage<Applied> submit(byte[] command, boolean insists, LongConsumer then) {
         CompletableFuture<Applied> future = new CompletableFuture<>();
         long sequence;
         synchronized (this) {
@@ -75,9 +90,28 @@ final class SessionCommands {
             }
             sequence = nextSequence++;
             open.put(sequence, new Sent(command, future, insists));
+            (insists || paused.isEmpty() ? due : paused).add(sequence);
         }
-        sender.accept(sequence);
+        sendDue();
+        then.accept(sequence);
         return future;
+    }
+
+    private void sendDue() {
+        synchronized (this) {
+            if (isSending) {
+                return;
+            }
+            isSending = true;
+        }
+        for (Long next = takeDue(); next != null; next = takeDue()) {
+            send(next);
+        }
+    }
+
+    private synchronized Long takeDue() {
+        isSending = !due.isEmpty();
+        return due.pollFirst();
     }
 
     /**
@@ -107,12 +141,12 @@ final class SessionCommands {
      * short session. Also, an answer extends the session from the time at which its copy was sent, so after an outage
      * only a recent copy leaves enough time for the next renewal.
      */
-    private void sendRenewal(long sequence) {
-        if (send(sequence)) {
-            session.after(
-                    TimeUnit.NANOSECONDS.toMillis(session.lifetime().toNanos() / RENEWAL_REPEATS),
-                    () -> sendRenewal(sequence));
-        }
+    private void repeatRenewal(long sequence) {
+        session.after(TimeUnit.NANOSECONDS.toMillis(session.lifetime().toNanos() / RENEWAL_REPEATS), () -> {
+            if (send(sequence)) {
+                repeatRenewal(sequence);
+            }
+        });
     }
 
     /** Sends a command. Returns false, and sends nothing, if the command already has its final answer. */
@@ -172,8 +206,20 @@ final class SessionCommands {
             pause = Math.min(
                     RETRY.nanos(failures, timers.nanos() ^ session.id()),
                     session.lifetime().toNanos() / 12);
+            boolean isPausing = !paused.isEmpty();
+            if (!open.containsKey(sequence) || !paused.add(sequence) || isPausing) {
+                return;
+            }
         }
-        session.after(TimeUnit.NANOSECONDS.toMillis(pause), () -> send(sequence));
+        session.after(TimeUnit.NANOSECONDS.toMillis(pause), this::endPause);
+    }
+
+    private void endPause() {
+        synchronized (this) {
+            due.addAll(paused);
+            paused.clear();
+        }
+        sendDue();
     }
 
     private void onRefused(long sequence, Outcome.Refused<Applied> refused) {
@@ -186,8 +232,10 @@ final class SessionCommands {
             case SET_REMOVED -> session.abandon(refused.reason());
             case BEYOND_WINDOW -> sendAfterPause(sequence);
             case SETTLED -> settle(sequence).completeExceptionally(new OutcomeUnknownException(refused.reason()));
-            default ->
+            default -> {
+                markRefused(sequence);
                 settle(sequence).completeExceptionally(new RefusedException(refused.refusal(), refused.reason()));
+            }
         }
     }
 
@@ -197,9 +245,23 @@ final class SessionCommands {
         return open.containsKey(sequence) && open.get(sequence).insists();
     }
 
-    /** Removes a command that has a final answer. */
-    private synchronized CompletableFuture<Applied> settle(long sequence) {
-        Sent sent = open.remove(sequence);
+    private synchronized void markRefused(long sequence) {
+        lastRefused = Math.max(lastRefused, sequence);
+    }
+
+    /**
+     * Removes a command that has a final answer. The cluster may wait for a command that it has never seen, until a
+     * later one says that it is settled; so the command that is first now is sent again if it can say that.
+     */
+    private CompletableFuture<Applied> settle(long sequence) {
+        Sent sent;
+        synchronized (this) {
+            sent = open.remove(sequence);
+            if (sent != null && sequence <= lastRefused && !open.isEmpty() && open.firstKey() > sequence) {
+                due.add(open.firstKey());
+            }
+        }
+        sendDue();
         return sent == null ? new CompletableFuture<>() : sent.future();
     }
 }

@@ -40,7 +40,8 @@ public sealed interface Payload {
      *
      * @param session the client session that the command belongs to; 0 for a command without one (§8)
      * @param sequence its number within the session, 1 and up; 0 without a session
-     * @param firstUnacknowledged the lowest sequence whose reply the client may still ask for; 0 when it does not say
+     * @param firstUnacknowledged the lowest sequence whose reply the client may still ask for; 0 when it does not say.
+     *     The command is applied only after all sequences from this one on, unless the number is negated
      * @param command the input of the state machine
      */
     record Command(long session, long sequence, long firstUnacknowledged, byte[] command) implements Payload {}

@@ -14,6 +14,9 @@ public sealed interface Request {
     /** The bytes by which a command may exceed {@code raft.max-command-size}. */
     int ROOM = 8 * 1024;
 
+    /** The largest message, in bytes, that may share a connection with heartbeats. A larger one takes another. */
+    int SMALL = 64 * 1024;
+
     /** Returns whether the leader may keep this request until the state changes. */
     default boolean mayWait() {
         return this instanceof Query query && query.waitMillis().orElse(0L) > 0;

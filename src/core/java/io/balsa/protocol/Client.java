@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 @LowLevel
 public record Client(ActorRef<ClientReply> ref, ActorRef<ClientReply> bulk) {
     /** The largest message, in bytes, that may share a connection with heartbeats. */
-    public static final int SMALL = 64 * 1024;
+    public static final int SMALL = Request.SMALL;
 
     /** Sends an answer of about {@code bytes} bytes. */
     public void answer(ClientReply reply, long bytes) {

@@ -38,7 +38,8 @@ public sealed interface ClientRequest extends RaftMessage {
      *
      * @param session from {@link OpenSession}, or 0 for commands without a session, which must not be sent again
      * @param firstSequence the sequence of the first command, 1 and up; 0 without a session
-     * @param firstUnacknowledged the client will not ask again for a reply below this sequence; 0 when it does not say
+     * @param firstUnacknowledged the client will not ask again for a reply below this sequence; 0 when it does not say.
+     *     If it does say, the commands are rejected as busy until all sequences from this one up to them are applied
      */
     record Submit(
             Target target,

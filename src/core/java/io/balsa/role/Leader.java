@@ -165,13 +165,13 @@ final class Leader extends Role implements Replica.Proposer {
     private Behavior<RaftMessage> onSubmit(ClientRequest.Submit request) {
         return ClientPayloads.isAnyTooLarge(request.commands(), node.settings())
                 ? refuseClient(request, Reason.TOO_LARGE)
-                : propose(request, ClientPayloads.of(request));
+                : propose(request, proposals.payloadsOf(request));
     }
 
     private Behavior<RaftMessage> onBundle(ClientRequest.Bundle request) {
         return ClientPayloads.isAnyTooLarge(request.commands(), node.settings())
                 ? refuseClient(request, Reason.TOO_LARGE)
-                : propose(request, ClientPayloads.of(request));
+                : propose(request, proposals.payloadsOf(request));
     }
 
     private Behavior<RaftMessage> onOpenSession(ClientRequest.OpenSession request) {

@@ -187,8 +187,7 @@ public final class BalsaStreams {
      * Applies each command exactly once, and emits the results in the order of the commands. A command that fails with
      * one of the exceptions of {@link BalsaClient} fails the stream, unless its supervision strategy resumes.
      *
-     * @param maxInFlight how many commands may wait for their answer, at least 1. With more than 1, a lost message or a
-     *     leader change can change the order in which they are applied
+     * @param maxInFlight how many commands may wait for their answer, at least 1. They are applied in their order
      */
     public static Flow<byte[], Applied, NotUsed> flow(ConnectionSource cluster, int maxInFlight) {
         return Flow.<byte[]>create().mapAsync(checkInFlight(maxInFlight), client(cluster)::submit);

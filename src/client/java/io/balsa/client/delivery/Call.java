@@ -25,6 +25,9 @@ public final class Call {
      */
     private Call before;
 
+    /** The position of this call in its {@link SendQueue}. The numbers wrap around. */
+    private int position;
+
     /** The kinds of calls. */
     public enum Kind {
         COMMAND,
@@ -91,6 +94,14 @@ public final class Call {
 
     public void answer(Outcome<Applied> outcome) {
         answer.accept(outcome);
+    }
+
+    void setPosition(int inQueue) {
+        position = inQueue;
+    }
+
+    boolean wasQueuedBefore(Call other) {
+        return position - other.position < 0;
     }
 
     public Call before() {

@@ -6,7 +6,7 @@ import java.util.TreeSet;
  * A client's session. It numbers the commands, so that each is applied once even if it is sent several times (§8).
  *
  * <p>The cluster keeps replies from {@link #firstUnacknowledged} on, and accepts sequence numbers up to a window above
- * it.
+ * it. It applies the commands in the order of their sequences, so it waits for each sequence from that one on.
  */
 final class ClientSession {
     private final long id;
@@ -15,6 +15,9 @@ final class ClientSession {
 
     private long next = 1;
     private long window;
+
+    /** The first sequence of the newest batch that has ended without an answer; 0 if none has. */
+    private long abandoned;
 
     /**
      * @param id the id that the cluster has assigned
@@ -50,6 +53,21 @@ final class ClientSession {
     /** Ends the batch that begins with this sequence, because its commands have a final outcome. */
     void settle(long firstSequence) {
         open.remove(firstSequence);
+    }
+
+    /** Ends the batch that begins with this sequence, although the cluster may still wait for it. */
+    void abandon(long firstSequence) {
+        settle(firstSequence);
+        abandoned = Math.max(abandoned, firstSequence);
+    }
+
+    /** Returns whether a batch from this sequence on has ended without an answer. */
+    boolean hasAbandonedFrom(long sequence) {
+        return abandoned >= sequence;
+    }
+
+    boolean isBeyondWindow(long sequence) {
+        return sequence - firstUnacknowledged() >= window;
     }
 
     /** Returns the lowest sequence whose reply this client may still request. */

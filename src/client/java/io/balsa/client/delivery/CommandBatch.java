@@ -7,7 +7,6 @@ import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.WithheldReply;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,13 +18,19 @@ final class CommandBatch extends PendingRequest {
     private final List<Call> calls;
     private final Origin origin;
 
+    /** The first unacknowledged sequence that the latest attempt has named. */
+    private long namedFloor;
+
     /** The owner of the session and the queue. */
     interface Origin {
         /** The cluster no longer has the session. */
         void expired(ClientSession session);
 
-        /** These calls must be sent again. They were not applied, and never will be with their old sequences. */
+        /** These calls must be sent in another session. They were not applied, and never will be in the old one. */
         void sendAgain(List<Call> calls);
+
+        /** The last commands of a batch must be sent again, with their sequences. */
+        void resend(CommandBatch rest);
 
         /** Releases the bytes of answered calls. */
         void release(long bytes);
@@ -49,7 +54,35 @@ final class CommandBatch extends PendingRequest {
         for (int i = 0; i < commands.length; i++) {
             commands[i] = calls.get(i).bytes();
         }
-        return new Request.Submit(session.id(), firstSequence, session.firstUnacknowledged(), commands);
+        namedFloor = session.firstUnacknowledged();
+        return new Request.Submit(session.id(), firstSequence, namedFloor, commands);
+    }
+
+    @Override
+    long session() {
+        return session.id();
+    }
+
+    @Override
+    long firstSequence() {
+        return firstSequence;
+    }
+
+    @Override
+    boolean isTooEarly() {
+        return session.isBeyondWindow(firstSequence);
+    }
+
+    /** A node that passes the request on repeats it unchanged, so only a new attempt can end such a wait. */
+    @Override
+    boolean isOutdated() {
+        return session.hasAbandonedFrom(namedFloor)
+                && namedFloor < firstSequence
+                && session.firstUnacknowledged() == firstSequence;
+    }
+
+    boolean isLarge() {
+        return calls.size() == 1 && bytes() > Request.SMALL;
     }
 
     @Override
@@ -77,12 +110,15 @@ final class CommandBatch extends PendingRequest {
             return false;
         }
         session.settle(firstSequence);
-        List<Status> statuses = Arrays.asList(submitted.statuses());
-        noteRefusals(statuses);
-        List<Call> again = refusedCalls(statuses);
-        origin.sendAgain(again);
-        release(again);
-        for (int i = 0; i < calls.size(); i++) {
+        int answered = 0;
+        while (answered < calls.size() && !isRefused(submitted.statuses()[answered])) {
+            answered++;
+        }
+        boolean isRestOpen =
+                answered < calls.size() && sendRestAgain(answered, submitted.statuses()[answered]);
+        int ended = isRestOpen ? answered : calls.size();
+        release(ended);
+        for (int i = 0; i < ended; i++) {
             answer(calls.get(i), submitted, i);
         }
         return true;
@@ -113,12 +149,16 @@ final class CommandBatch extends PendingRequest {
         session.settle(firstSequence);
         List<PendingRequest> parts = new ArrayList<>(calls.size());
         for (int i = 0; i < calls.size(); i++) {
-            session.keepOpen(firstSequence + i);
-            CommandBatch part = new CommandBatch(session, firstSequence + i, List.of(calls.get(i)), origin);
-            part.copyDoubtFrom(this);
-            parts.add(part);
+            parts.add(part(i, i + 1));
         }
         return parts;
+    }
+
+    private CommandBatch part(int from, int to) {
+        session.keepOpen(firstSequence + from);
+        CommandBatch part = new CommandBatch(session, firstSequence + from, calls.subList(from, to), origin);
+        part.copyDoubtFrom(this);
+        return part;
     }
 
     private boolean fits(ClientReply.Submitted submitted) {
@@ -128,25 +168,21 @@ final class CommandBatch extends PendingRequest {
                 && submitted.replies().length == count;
     }
 
-    /** Ends an expired session, and narrows a window that was too large. */
-    private void noteRefusals(List<Status> statuses) {
-        if (statuses.contains(Status.SESSION_EXPIRED)) {
-            origin.expired(session);
-        }
-        if (statuses.contains(Status.BEYOND_WINDOW)) {
+    /**
+     * Sends the commands from this position on again; a session that refuses one command refuses all later ones too.
+     * Returns false, and sends nothing, if the session has ended and an earlier attempt may have been applied.
+     */
+    private boolean sendRestAgain(int from, Status refusal) {
+        if (refusal == Status.BEYOND_WINDOW) {
             session.narrow();
+            origin.resend(part(from, calls.size()));
+            return true;
         }
-    }
-
-    /** Returns the commands to send again: those that were refused, unless an earlier attempt may have been applied. */
-    private List<Call> refusedCalls(List<Status> statuses) {
-        List<Call> again = new ArrayList<>(0);
-        for (int i = 0; i < calls.size(); i++) {
-            if (isRefused(statuses.get(i)) && !mayBeApplied()) {
-                again.add(calls.get(i));
-            }
+        origin.expired(session);
+        if (!mayBeApplied()) {
+            origin.sendAgain(calls.subList(from, calls.size()));
         }
-        return again;
+        return !mayBeApplied();
     }
 
     private void answer(Call call, ClientReply.Submitted submitted, int i) {
@@ -161,7 +197,7 @@ final class CommandBatch extends PendingRequest {
             call.answer(RefusedCommand.in(submitted, i)
                     .<Outcome<Applied>>map(Outcome.Refused::of)
                     .orElseGet(() -> new Outcome.Unknown<>("the reply is no longer kept")));
-        } else if (mayBeApplied()) {
+        } else {
             call.answer(new Outcome.Unknown<>("its session has expired, and it had been sent before"));
         }
     }
@@ -171,18 +207,16 @@ final class CommandBatch extends PendingRequest {
     }
 
     private void end(Function<Call, Outcome<Applied>> outcome) {
-        session.settle(firstSequence);
-        release(List.of());
+        session.abandon(firstSequence);
+        release(calls.size());
         calls.forEach(call -> call.answer(outcome.apply(call)));
     }
 
-    private void release(List<Call> kept) {
+    /** Releases the bytes of the first so many calls. */
+    private void release(int count) {
         long cost = 0;
-        for (Call call : calls) {
-            cost += call.cost();
-        }
-        for (Call call : kept) {
-            cost -= call.cost();
+        for (int i = 0; i < count; i++) {
+            cost += calls.get(i).cost();
         }
         origin.release(cost);
     }

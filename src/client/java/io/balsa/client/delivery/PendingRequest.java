@@ -53,6 +53,26 @@ public abstract class PendingRequest {
         return 0;
     }
 
+    /** Returns the session of a request's commands, otherwise 0. */
+    long session() {
+        return callersSession();
+    }
+
+    /** Returns the sequence of the first command, otherwise 0. */
+    long firstSequence() {
+        return message() instanceof Request.Submit submit ? submit.firstSequence() : 0;
+    }
+
+    /** Returns whether the cluster would refuse the request until earlier commands are answered. */
+    boolean isTooEarly() {
+        return false;
+    }
+
+    /** Returns whether the latest attempt may wait for a command that the client has given up since. */
+    boolean isOutdated() {
+        return false;
+    }
+
     /**
      * Returns whether sending the request again is harmless. It is not for a command without a session, because the
      * cluster applies every copy of that.

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * Sends requests to the leader, or another server, and repeats them until they are answered or their time is up.
  *
  * <p>Commands are sent as soon as there is a leader, a session, and room for another message in flight. Commands that
- * queue up meanwhile are sent together.
+ * queue up meanwhile are sent together. They are numbered in the order of their calls, and applied in that order.
  */
 @InternalApi
 public final class RequestDispatcher {

@@ -4,11 +4,15 @@ import io.balsa.Applied;
 import io.balsa.client.delivery.RequestDispatcher.Context;
 import io.balsa.client.link.Endpoint;
 import io.balsa.config.ClientSettings;
+import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -32,6 +36,9 @@ final class RequestSender implements CommandBatch.Origin {
      * urgent requests may use as many again.
      */
     private static final int MOST_AT_ONCE = 500;
+
+    private static final Comparator<PendingRequest> BY_SEQUENCE =
+            Comparator.comparingLong(PendingRequest::firstSequence);
 
     private final InFlightRequests inFlight;
     private final SendQueue sendQueue;
@@ -81,7 +88,8 @@ final class RequestSender implements CommandBatch.Origin {
 
     OptionalLong releaseSession() {
         OptionalLong left = session.map(ClientSession::id).map(OptionalLong::of).orElse(OptionalLong.empty());
-        session = Optional.empty();
+        // A command that was given up may arrive until the session is closed, so later ones must stay behind it.
+        session = session.filter(current -> current.hasAbandonedFrom(1));
         return left;
     }
 
@@ -96,14 +104,21 @@ final class RequestSender implements CommandBatch.Origin {
     }
 
     @Override
+    public void resend(CommandBatch rest) {
+        inFlight.accept(rest);
+    }
+
+    @Override
     public void release(long bytes) {
         release.accept(bytes);
     }
 
     void sendToLeader(Endpoint leader, Context context) {
-        List<PendingRequest> unsent =
-                inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader) && pending.mayBeSent());
+        List<PendingRequest> unsent = inFlight.select(pending -> isDueAt(leader, pending) && pending.mayBeSent());
         hasMoreToSend = false;
+        if (unsent.size() > 1) {
+            sortWithinSessions(unsent);
+        }
         if (!unsent.isEmpty()) {
             sendInOrder(unsent, leader, context);
         }
@@ -117,6 +132,27 @@ final class RequestSender implements CommandBatch.Origin {
         sendQueries(Call.Kind.LEASE_QUERY, leader, context);
     }
 
+    private static boolean isDueAt(Endpoint leader, PendingRequest pending) {
+        return !pending.isForAnyServer() && (!pending.isWith(leader) || pending.isOutdated());
+    }
+
+    /**
+     * Gives the places of each session's requests to its lowest sequences. A request that was divided or has come again
+     * stands behind later ones, which the cluster refuses without it, and which could use up every budget.
+     */
+    private static void sortWithinSessions(List<PendingRequest> requests) {
+        Map<Long, Queue<PendingRequest>> sessions = new HashMap<>();
+        for (PendingRequest request : requests) {
+            if (request.session() != 0) {
+                sessions.computeIfAbsent(request.session(), first -> new PriorityQueue<>(BY_SEQUENCE))
+                        .add(request);
+            }
+        }
+        requests.replaceAll(request -> request.session() == 0
+                ? request
+                : sessions.get(request.session()).remove());
+    }
+
     /** Sends the requests that the {@link Throttle} lets through. An urgent one waits for no other. */
     private void sendInOrder(List<PendingRequest> unsent, Endpoint endpoint, Context context) {
         long now = context.nanos();
@@ -124,7 +160,7 @@ final class RequestSender implements CommandBatch.Origin {
         int sent = 0;
         for (PendingRequest pending : unsent) {
             Lane lane = pending.lane();
-            if (throttle.isPaused(pending, now) || (lane == Lane.COMMAND && budget <= 0)) {
+            if (throttle.isPaused(pending, now) || pending.isTooEarly() || (lane == Lane.COMMAND && budget <= 0)) {
                 dropIfTooLate(pending, endpoint, now);
             } else if (sent >= MOST_AT_ONCE * (lane == Lane.URGENT ? 2 : 1)) {
                 hasMoreToSend = true;
@@ -169,7 +205,7 @@ final class RequestSender implements CommandBatch.Origin {
     private void sendCommands(Endpoint leader, Context context) {
         openSessionIfNeeded(leader, context);
         dropEndingBy(context.nanos(), Call.Kind.COMMAND, context.nanos());
-        for (long room = roomForCommands(context); room > 0; room = roomForCommands(context)) {
+        for (long room = roomForCommands(leader, context); room > 0; room = roomForCommands(leader, context)) {
             send(
                     CommandBatch.of(session.orElseThrow(), sendQueue.take(Call.Kind.COMMAND, room), this),
                     leader,
@@ -182,17 +218,28 @@ final class RequestSender implements CommandBatch.Origin {
 
     /**
      * Returns how many of the queued commands may go into the next message. It is 0 during the pause after a refusal,
-     * so that no command overtakes a refused one.
+     * and while the message would overtake another for any other reason.
      */
-    private long roomForCommands(Context context) {
+    private long roomForCommands(Endpoint leader, Context context) {
         if (session.isEmpty()
                 || !sendQueue.has(Call.Kind.COMMAND)
                 || throttle.isPaused(Lane.COMMAND, context.nanos())
-                || inFlight.count(RequestSender::isOrdinaryBatch) >= settings.maxInFlight()) {
+                || inFlight.count(RequestSender::isOrdinaryBatch) >= settings.maxInFlight()
+                || inFlight.count(open -> isOrdinaryBatch(open) && wouldOvertake((CommandBatch) open, leader)) > 0) {
             return 0;
         }
         long left = throttle.budget() - inFlight.sum(open -> isOrdinaryBatch(open) ? open.commands() : 0);
         return Math.min(session.get().remainingWindow(), Math.min(left, throttle.budget() / 2));
+    }
+
+    /**
+     * Returns whether the next commands must wait for the answer to a batch. The commands of an ended session may
+     * return to the queue. A large command travels on a slower connection, and the cluster would refuse a later one
+     * that arrives before it.
+     */
+    private boolean wouldOvertake(CommandBatch open, Endpoint leader) {
+        return open.session() != session.orElseThrow().id()
+                || (open.isLarge() && !leader.isLocal() && !sendQueue.isNextLarge(Call.Kind.COMMAND));
     }
 
     private static boolean isOrdinaryBatch(PendingRequest pending) {

@@ -1,6 +1,7 @@
 package io.balsa.client.delivery;
 
 import io.balsa.InternalApi;
+import io.balsa.protocol.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,6 +31,7 @@ public final class SendQueue {
     private static final int ENTRY = 48;
 
     private final Map<Call.Kind, Deque<Call>> waiting = new EnumMap<>(Call.Kind.class);
+    private int added;
 
     public SendQueue() {
         for (Call.Kind kind : Call.Kind.values()) {
@@ -38,14 +40,26 @@ public final class SendQueue {
     }
 
     public void add(Call call) {
+        call.setPosition(added++);
         waiting.get(call.kind()).addLast(call);
     }
 
-    /** Puts back calls that were sent but not carried out. They go before those that are waiting. */
+    /** Puts the calls of one message, which were not carried out, back into their places. */
     void putBack(List<Call> calls) {
-        for (int i = calls.size() - 1; i >= 0; i--) {
-            waiting.get(calls.get(i).kind()).addFirst(calls.get(i));
+        Deque<Call> queue = waiting.get(calls.get(0).kind());
+        List<Call> front = new ArrayList<>();
+        while (!queue.isEmpty() && queue.peekFirst().wasQueuedBefore(calls.get(0))) {
+            front.add(queue.removeFirst());
         }
+        front.addAll(calls);
+        for (int i = front.size() - 1; i >= 0; i--) {
+            queue.addFirst(front.get(i));
+        }
+    }
+
+    /** Returns whether the next message of this kind is too large for the usual connection. */
+    boolean isNextLarge(Call.Kind kind) {
+        return waiting.get(kind).getFirst().bytes().length + ENCODING > Request.SMALL;
     }
 
     public boolean has(Call.Kind kind) {

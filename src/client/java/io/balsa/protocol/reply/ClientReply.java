@@ -21,7 +21,7 @@ public sealed interface ClientReply {
          * applied, now or before, with a reply that is too large to be sent: see {@link WithheldReply}.
          */
         SETTLED,
-        /** Not applied, and never will be: the sequence is too far above the lowest unacknowledged one. */
+        /** Not applied by this request: the sequence is too far above the lowest unacknowledged one. */
         BEYOND_WINDOW
     }
 
@@ -29,7 +29,10 @@ public sealed interface ClientReply {
     enum Reason {
         /** This server is not the leader. The reply contains the leader's address, if it is known. Nothing was done. */
         NOT_LEADER,
-        /** Too many requests are in progress. Nothing was done; try again later. */
+        /**
+         * Too many requests are in progress, or an earlier command of the session is missing. Nothing was done; try
+         * again later.
+         */
         BUSY,
         /** The disk is full. Nothing was done. */
         STORAGE_FULL,

@@ -94,6 +94,10 @@ final class PendingReply {
      * @param others the bytes of the replies in other answers that are not sent yet
      */
     void add(EntryId id, CommandResult result, boolean kept, long others) {
+        if (result.isOutOfTurn()) {
+            // The sequences of a request are consecutive, so it has applied none of its commands.
+            answer = new ClientReply.Rejected(waiting.request(), Reason.BUSY, Optional.empty());
+        }
         statuses[gathered] = result.status();
         indexes[gathered] = result.index();
         replies[gathered] = waiting.withheldRoom() > 0 && result.status() == Status.SETTLED

@@ -134,6 +134,12 @@ final class Session {
         return sequence - floor >= window;
     }
 
+    /** Returns whether a lower sequence is neither applied nor settled. The sequence itself must be neither. */
+    boolean lacksEarlierThan(long sequence) {
+        int keptBelow = -find(sequence) - 1 - head;
+        return keptBelow < sequence - floor;
+    }
+
     /** Returns the position of the kept reply to this sequence; negative when there is none. */
     int find(long sequence) {
         boolean newest = head == end || sequence > sequences[end - 1];

@@ -5,6 +5,7 @@ import io.balsa.machine.HostedMachine;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Configuration;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Invariant;
 import io.balsa.model.Payload;
 import io.balsa.model.SkipCause;
@@ -28,6 +29,10 @@ import java.util.Optional;
  * <p>The table is part of the replicated state, so every decision here depends only on the log. A session expires by
  * the times in the entries, or is removed by the {@link SessionLimits}. A command of a session that has ended is never
  * applied, because it may be a repetition.
+ *
+ * <p>A client that acknowledges replies has its commands applied in the order of their sequences. A command that comes
+ * before an earlier one is ignored, and the client sends it again. A client gives a command up by acknowledging it, so
+ * a copy that is still under way is refused as settled, and never applied behind a later command.
  *
  * <p>A {@link SessionMachine} releases what a session holds when the session ends, so sessions end at the same entry on
  * every server: at the first one whose time is past their expiry.
@@ -72,6 +77,7 @@ public final class Sessions {
     /** Whether the last attempt to open a session has failed, and none has ended since. Only an alarm depends on it. */
     private boolean refusesOpening;
 
+    private boolean keepsOrder;
     private int untilTrim = TRIM_INTERVAL;
     private long replyBytes;
 
@@ -146,6 +152,7 @@ public final class Sessions {
 
     /** Uses the format level and the decisions of a configuration, from the entry that holds it on. */
     public void use(Configuration configuration) {
+        keepsOrder = configuration.formatLevel() >= FormatLevel.EIGHTH;
         limits.use(configuration);
     }
 
@@ -176,7 +183,8 @@ public final class Sessions {
         if (!touch(command.session())) {
             return CommandResult.refused(Status.SESSION_EXPIRED, index);
         }
-        replyBytes -= recent.settle(command.firstUnacknowledged());
+        long floor = keepsOrder ? Math.abs(command.firstUnacknowledged()) : command.firstUnacknowledged();
+        replyBytes -= recent.settle(floor);
         CommandResult result = applyOnce(command);
         trimIfDue();
         long end = recent.end();
@@ -250,6 +258,9 @@ public final class Sessions {
         int kept = recent.find(sequence);
         if (kept >= 0) {
             return recent.kept(kept);
+        }
+        if (keepsOrder && command.firstUnacknowledged() > 0 && recent.lacksEarlierThan(sequence)) {
+            return CommandResult.OUT_OF_TURN;
         }
         CommandResult result = result(command);
         replyBytes += recent.keep(sequence, result);

@@ -21,22 +21,24 @@ public final class ClientPayloads {
         return false;
     }
 
-    public static List<Payload> of(ClientRequest.Submit request) {
+    /** @param mayOvertake whether the commands need not wait for earlier ones of their session */
+    static List<Payload> of(ClientRequest.Submit request, boolean mayOvertake) {
+        long floor = mayOvertake ? -request.firstUnacknowledged() : request.firstUnacknowledged();
         List<Payload> commands = new ArrayList<>(request.commands().length);
         for (byte[] command : request.commands()) {
             long sequence = request.session() == 0 ? 0 : request.firstSequence() + commands.size();
-            commands.add(new Payload.Command(request.session(), sequence, request.firstUnacknowledged(), command));
+            commands.add(new Payload.Command(request.session(), sequence, floor, command));
         }
         return commands;
     }
 
-    public static List<Payload> of(ClientRequest.Bundle request) {
+    static List<Payload> of(ClientRequest.Bundle request, boolean mayOvertake) {
         List<Payload> commands = new ArrayList<>(request.commands().length);
         for (int i = 0; i < request.commands().length; i++) {
             long session = request.sessions()[i];
             long sequence = session == 0 ? 0 : request.sequences()[i];
-            commands.add(
-                    new Payload.Command(session, sequence, request.firstUnacknowledged()[i], request.commands()[i]));
+            long floor = Math.max(0, request.firstUnacknowledged()[i]);
+            commands.add(new Payload.Command(session, sequence, mayOvertake ? -floor : floor, request.commands()[i]));
         }
         return commands;
     }

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 
 /**
  * The gaps in the sequences of sessions: commands that a leader has refused, and that their clients will send again.
- * Later commands of the same session must not overtake them. The order is kept only for clients that say which
- * sequences they still wait for.
+ * The session would ignore later commands until then, so the busy leader refuses those too, and spares their entries.
+ * That concerns only clients that say which sequences they still wait for.
  */
 final class Gaps {
     /**

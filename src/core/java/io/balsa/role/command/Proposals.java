@@ -3,6 +3,7 @@ package io.balsa.role.command;
 import io.balsa.InternalApi;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.Entries;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Urgency;
@@ -18,11 +19,29 @@ public final class Proposals {
     private final LeaderLog log;
     private final Pending pending = new Pending();
     private final Backlog backlog;
+    private final Urgency urgency;
 
     public Proposals(Node node, LeaderLog log, Urgency urgency) {
         this.node = node;
         this.log = log;
         this.backlog = new Backlog(urgency);
+        this.urgency = urgency;
+    }
+
+    /** Returns the content of a request's entries. An urgent command does not wait for others of its session. */
+    public List<Payload> payloadsOf(ClientRequest.Submit request) {
+        boolean isBehindOthers =
+                request.firstUnacknowledged() > 0 && request.firstUnacknowledged() < request.firstSequence();
+        return ClientPayloads.of(request, isBehindOthers && keepsOrder() && urgency.isUrgent(request.commands()));
+    }
+
+    /** The commands of several sessions have one answer, so none of them can be sent back to wait for its turn. */
+    public List<Payload> payloadsOf(ClientRequest.Bundle request) {
+        return ClientPayloads.of(request, keepsOrder());
+    }
+
+    private boolean keepsOrder() {
+        return node.committedConfiguration().formatLevel() >= FormatLevel.EIGHTH;
     }
 
     /**

@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** A request dispatcher without actors. The test takes the part of the servers and the clock. */
@@ -269,6 +270,10 @@ final class DispatcherHarness implements RequestDispatcher.Context {
 
     String reason() {
         return dispatcher.reason(nanos);
+    }
+
+    OptionalLong releaseSession() {
+        return dispatcher.releaseSession();
     }
 
     void close() {

@@ -47,5 +47,10 @@ final class RefusedCommandTest implements CommandBatch.Origin {
     }
 
     @Override
+    public void resend(CommandBatch rest) {
+        throw new AssertionError("no command is beyond the window");
+    }
+
+    @Override
     public void release(long bytes) {}
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.RecordingMachine;
+import io.balsa.model.Configuration;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.ClientReply.Status;
 import java.io.ByteArrayInputStream;
@@ -33,6 +35,18 @@ final class SessionsTest {
 
     /** Log time in ms. */
     private long time;
+
+    @Test
+    void entriesOfOlderFormatLevelsAreReplayedInTheOrderOfTheLog() {
+        long session = open(8);
+        sessions.use(Configuration.NONE.atFormatLevel(FormatLevel.SEVENTH));
+        command(session, 2, 1, "b");
+        command(session, 1, 1, "a");
+        sessions.use(Configuration.NONE.atFormatLevel(FormatLevel.EIGHTH));
+
+        assertThat(command(session, 4, 1, "d").isOutOfTurn()).isTrue();
+        assertThat(machine.told()).containsExactly("2:b", "3:a");
+    }
 
     @Test
     void aRepetitionIsNotAppliedAndIsAnsweredLikeTheFirst() {

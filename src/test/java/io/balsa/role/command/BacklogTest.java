@@ -204,7 +204,7 @@ final class BacklogTest {
         Verdict verdict = backlog.judge(submit, full, now);
         if (verdict != Verdict.BUSY) {
             LogEntry entry = new LogEntry(
-                    new EntryId(++last, 1), 0, ClientPayloads.of(submit).get(0));
+                    new EntryId(++last, 1), 0, ClientPayloads.of(submit, false).get(0));
             backlog.add(submit, verdict, Entries.of(List.of(entry)), now);
         }
         return verdict;

@@ -238,12 +238,17 @@ public final class Cluster {
 
     /** Sends the leader a command of a session with this sequence number, and runs until it is answered. */
     public ClientReply.Submitted submitAs(long session, long sequence, String word) {
+        return (ClientReply.Submitted) submitAs(session, sequence, 0, word.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Does the same for a client that acknowledges the replies below {@code floor}. */
+    public ClientReply submitAs(long session, long sequence, long floor, byte[] command) {
         long request = client.nextRequest();
-        byte[][] commands = {word.getBytes(StandardCharsets.UTF_8)};
+        byte[][] commands = {command};
         client.send(
                 servers.get(leader()),
-                to -> new ClientRequest.Submit(SimEnvironment.TARGET, request, to, session, sequence, 0, commands));
-        return (ClientReply.Submitted) awaitAnswer(request);
+                to -> new ClientRequest.Submit(SimEnvironment.TARGET, request, to, session, sequence, floor, commands));
+        return awaitAnswer(request);
     }
 
     /** Calls a listener for every message of this kind that any server sends from now on. */

@@ -1,0 +1,137 @@
+package io.balsa.client.delivery;
+
+import static io.balsa.client.delivery.DispatcherHarness.S1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.Applied;
+import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.reply.ClientReply;
+import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.protocol.reply.ClientReply.Status;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A later command never gets a lower sequence or an earlier session. The size of a command is its name. */
+final class CommandOrderTest {
+    private static final int LARGE = 70_000;
+
+    private final DispatcherHarness client = DispatcherHarness.withRoom();
+    private List<Outcome<Applied>> outcomes;
+    private ClientRequest.Submit first;
+
+    @BeforeEach
+    void twoCommandsAreInFlight() {
+        outcomes = client.leads(S1).submit(1, 2);
+        first = client.opensSession(S1, 7).getsCommands(S1);
+    }
+
+    @Test
+    void aNewSessionGetsNoCommandUntilAllOfTheExpiredOneHaveReturned() {
+        client.submit(3);
+        ClientRequest.Submit second = client.getsCommands(S1);
+        client.submit(4);
+
+        client.answers(second, Status.SESSION_EXPIRED, 7).opensSession(S1, 8);
+        assertThat(client.countFor(S1)).isZero();
+
+        client.answers(first, Status.SESSION_EXPIRED, 5);
+        assertThat(sizes(client.getsCommands(S1))).containsExactly(1, 2, 3, 4);
+    }
+
+    @Test
+    void commandsOfAnExpiredSessionReturnToTheirPlaces() {
+        client.submit(3);
+        ClientRequest.Submit second = client.getsCommands(S1);
+
+        client.answers(first, Status.SESSION_EXPIRED, 5).answers(second, Status.SESSION_EXPIRED, 7);
+
+        assertThat(sizes(client.opensSession(S1, 8).getsCommands(S1))).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void commandsBeyondTheWindowKeepTheirSequences() {
+        client.submit(3);
+        client.getsCommands(S1);
+
+        Status[] statuses = {Status.DONE, Status.BEYOND_WINDOW};
+        client.replies(new ClientReply.Submitted(first.request(), statuses, new long[] {5, 6}, new byte[2][0]));
+        ClientRequest.Submit rest = client.getsCommands(S1);
+
+        assertThat(sizes(rest)).containsExactly(2);
+        assertThat(rest.firstSequence()).isEqualTo(2).isEqualTo(rest.firstUnacknowledged());
+        client.applies(rest, 8);
+        assertThat(outcomes).extracting(RequestDispatcherTest::index).containsExactly(5L, 8L);
+        assertThat(client.released()).isEqualTo(3 + 2 * Call.OVERHEAD);
+    }
+
+    @Test
+    void commandsBeyondTheWindowAreNotRepeatedForeverWhileAnEarlierAnswerIsMissing() {
+        client.submit(3);
+        int attempts = 0;
+        while (client.countFor(S1) > 0 && ++attempts < 100) {
+            client.answers(client.getsCommands(S1), Status.BEYOND_WINDOW, 7);
+        }
+        assertThat(attempts).isLessThan(10);
+
+        assertThat(sizes(client.applies(first, 5).getsCommands(S1))).containsExactly(3);
+    }
+
+    @Test
+    void thePartsOfABatchGoBeforeLaterBatches() {
+        client.submit(3);
+        client.rejects(client.getsCommands(S1), Reason.BUSY).rejects(first, Reason.TOO_LARGE);
+        client.passes(Duration.ofMillis(60));
+
+        assertThat(Stream.generate(() -> client.getsCommands(S1)).limit(3))
+                .extracting(ClientRequest.Submit::firstSequence)
+                .containsExactly(1L, 2L, 3L);
+    }
+
+    /** A node that passes the later command on would repeat it unchanged, and the cluster would refuse it each time. */
+    @Test
+    void theClusterLearnsAtOnceThatItNeedNotWaitForACommand() {
+        client.applies(first, 5).submit(3);
+        ClientRequest.Submit refused = client.getsCommands(S1);
+        client.submit(4);
+        assertThat(client.getsCommands(S1).firstUnacknowledged()).isEqualTo(3);
+
+        client.rejects(refused, Reason.TOO_LARGE);
+
+        assertThat(client.getsCommands(S1).firstUnacknowledged()).isEqualTo(4);
+        assertThat(client.passes(Duration.ofMillis(40)).countFor(S1)).isZero();
+    }
+
+    @Test
+    void aSmallCommandWaitsForALargeOneThatItWouldOvertake() {
+        client.applies(first, 5).submit(LARGE, LARGE + 1, 3);
+        ClientRequest.Submit large = client.getsCommands(S1);
+        ClientRequest.Submit larger = client.getsCommands(S1);
+
+        assertThat(client.applies(large, 7).countFor(S1)).isZero();
+        assertThat(sizes(client.applies(larger, 8).getsCommands(S1))).containsExactly(3);
+    }
+
+    @Test
+    void aSessionIsUsedUntilItIsClosedIfACommandOfItMayStillArrive() {
+        client.passes(DispatcherHarness.TIMEOUT);
+        assertThat(outcomes).hasSize(2).allMatch(Outcome.Unknown.class::isInstance);
+        while (client.countFor(S1) > 0) {
+            client.next(S1);
+        }
+
+        assertThat(client.releaseSession()).hasValue(7);
+        client.leads(S1).submit(3);
+
+        assertThat(client.getsCommands(S1))
+                .extracting(ClientRequest.Submit::session, ClientRequest.Submit::firstUnacknowledged)
+                .containsExactly(7L, 3L);
+    }
+
+    private static List<Integer> sizes(ClientRequest.Submit submit) {
+        return Arrays.stream(submit.commands()).map(command -> command.length).toList();
+    }
+}
