@@ -25,6 +25,7 @@ public final class ClientHistory {
     private final Map<String, Integer> answered = new HashMap<>();
     private final Set<String> refused = new HashSet<>();
     private final Set<String> repeated = new HashSet<>();
+    private final Map<String, String> senders = new HashMap<>();
     private final List<Read> reads = new ArrayList<>();
     private final List<String> orderOfAcknowledgement = new ArrayList<>();
     private int now;
@@ -41,6 +42,12 @@ public final class ClientHistory {
 
     public void recordInvocation(String word) {
         invoked.put(word, now++);
+    }
+
+    /** Records a word of a client whose commands must be applied in the order in which it sends them. */
+    public void recordInvocation(String word, String client) {
+        recordInvocation(word);
+        senders.put(word, client);
     }
 
     /**
@@ -111,6 +118,22 @@ public final class ClientHistory {
             require(latest < time, "Writes keep their order", "a word that was requested after the answer to " + word);
         });
         reads.forEach(read -> check(read, prefixes));
+    }
+
+    /**
+     * Requires that no word is applied behind a later one of its client, whatever the client was told.
+     *
+     * @return how many words were compared with an earlier one
+     */
+    public int checkOrderOfClients(List<String> applied) {
+        Map<String, String> newest = new HashMap<>();
+        List<String> words = applied.stream().filter(senders::containsKey).toList();
+        for (String word : words) {
+            String before = newest.put(senders.get(word), word);
+            boolean inOrder = before == null || invoked.get(before) < invoked.get(word);
+            require(inOrder, "A client's commands keep their order", word + " is behind " + before);
+        }
+        return words.size() - newest.size();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.sim.checks;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.sim.fixture.Fingerprint;
@@ -28,6 +29,18 @@ final class ClientHistoryTest {
         clientHistory.endRead(clientHistory.beginRead(), fingerprint("a", "b"));
 
         clientHistory.check(AB);
+    }
+
+    @Test
+    void findsAWordBehindALaterOneOfItsClient() {
+        clientHistory.recordInvocation("first", "one");
+        clientHistory.recordInvocation("other", "two");
+        clientHistory.recordInvocation("second", "one");
+
+        assertThat(clientHistory.checkOrderOfClients(List.of("b", "a", "first", "second", "other")))
+                .isOne();
+        assertThatThrownBy(() -> clientHistory.checkOrderOfClients(List.of("second", "first")))
+                .hasMessageContaining("first is behind second");
     }
 
     @Test

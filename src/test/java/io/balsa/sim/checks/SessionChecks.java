@@ -2,10 +2,12 @@ package io.balsa.sim.checks;
 
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.sim.checks.ReferenceLog.Committed;
 import io.balsa.sim.runtime.Violation;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,8 @@ import java.util.Map;
 public final class SessionChecks {
     private final Map<EntryId, LogEntry> travelled = new HashMap<>();
     private final Map<Long, Session> open = new HashMap<>();
+    private final List<String> inOrder = new ArrayList<>();
+    private boolean keepsOrder;
     private long now;
     private long expired;
 
@@ -40,6 +44,11 @@ public final class SessionChecks {
         return expired;
     }
 
+    /** Returns the words that {@link #check} has seen applied since the cluster began to keep each client's order. */
+    public List<String> appliedInOrder() {
+        return inOrder;
+    }
+
     /**
      * @param committed all committed entries, in the order of the log
      * @param applied the commands that state machines have applied, by index
@@ -60,7 +69,12 @@ public final class SessionChecks {
             open.put(limits.idAt(entry.index()), new Session(limits.expireAfterMillis(), now));
         } else if (entry.payload() instanceof Payload.CloseSession close) {
             open.remove(close.session());
+        } else if (entry.payload() instanceof Payload.Reconfigure change) {
+            keepsOrder = change.configuration().formatLevel() >= FormatLevel.EIGHTH;
         } else if (entry.payload() instanceof Payload.Command command && command.session() != 0) {
+            if (keepsOrder && word != null) {
+                inOrder.add(word);
+            }
             boolean alive = use(command.session());
             if (!alive && word != null) {
                 String seen = word + " at " + entry.index() + ", of session " + command.session();

@@ -16,7 +16,7 @@
  *   CheckQuorumChecks   a leader hears a majority (thesis §6.2)
  *   PaceCounts          counts how often heartbeats and pulses have changed their pace
  * At the end of a run:
- *   ClientHistory       no command is applied twice, and reads and writes are linearizable
+ *   ClientHistory       no command is applied twice or out of its client's order, and all calls are linearizable
  *   SessionChecks       no command of an expired session was applied (thesis §6.3)
  * </pre>
  *

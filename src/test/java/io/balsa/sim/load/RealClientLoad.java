@@ -53,6 +53,7 @@ final class RealClientLoad {
 
     /** One process with one client. */
     private final class ClientProcess {
+        private final NodeId id = NodeId.of(name + "-" + ++starts);
         private final SimDialer dialer;
         private final SimProcess process;
         private Optional<ActorRef<RaftClient.Command>> client = Optional.empty();
@@ -60,7 +61,6 @@ final class RealClientLoad {
 
         ClientProcess() {
             ClusterEnvironment environment = cluster.environment();
-            NodeId id = NodeId.of(name + "-" + ++starts);
             dialer = new SimDialer(id, cluster.environment(), cluster.servers());
             process = environment.system().boot(id.name(), this::behavior, ref -> client = Optional.of(ref));
         }
@@ -127,7 +127,7 @@ final class RealClientLoad {
 
     private RaftClient.Command submit(ClientProcess owner) {
         String word = name + "-" + ++words;
-        clientHistory.recordInvocation(word);
+        clientHistory.recordInvocation(word, owner.id.name());
         return new RaftClient.Submit(word.getBytes(StandardCharsets.UTF_8), outcome -> submitted(owner, word, outcome));
     }
 

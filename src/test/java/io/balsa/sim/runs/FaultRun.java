@@ -6,6 +6,7 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.sim.checks.ClientHistory;
 import io.balsa.sim.checks.ReadChecks;
 import io.balsa.sim.checks.ReferenceLog;
+import io.balsa.sim.checks.SessionChecks;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.disk.SimFile;
 import io.balsa.sim.faults.FaultInjector;
@@ -201,7 +202,9 @@ public final class FaultRun {
         Map<Long, String> applied = new TreeMap<>(reference.applied());
         applied.putAll(clientPopulation.appliedByOtherMachines());
         storeRun.ifPresent(store -> applied.putAll(store.applied()));
-        cluster.messageChecks().sessionChecks().check(reference.committed(), applied);
+        SessionChecks sessions = cluster.messageChecks().sessionChecks();
+        sessions.check(reference.committed(), applied);
+        counts.add("inOrder", clientHistory.checkOrderOfClients(sessions.appliedInOrder()));
         checkStateHashes();
     }
 

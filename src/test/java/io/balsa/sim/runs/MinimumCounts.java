@@ -67,6 +67,7 @@ public final class MinimumCounts {
             Map.entry("expired", 70L),
             Map.entry("expiredByTime", 70L),
             Map.entry("byRealClients", 5000L),
+            Map.entry("inOrder", 2000L),
             Map.entry("busy", 500L),
             Map.entry("configurations", 120L),
             Map.entry("promoted", 25L),

@@ -2,11 +2,13 @@ package io.balsa.sim.sets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.KeptSession;
 import io.balsa.coordination.ReaderInstance;
 import io.balsa.sim.sets.Jobs.Note;
 import io.balsa.threads.Log;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -17,10 +19,13 @@ final class JobUser {
     /** The kind of the call that waits for the next event, however long that takes. */
     static final String NEXT_EVENT = "next event";
 
+    private static final Duration TIME_TO_LIVE = Duration.ofSeconds(4);
+
     private final SetProgram program;
     private final JobHistory history;
     private final Consumer<String> onServed;
     private final TypedClient client;
+    private Optional<KeptSession> session = Optional.empty();
 
     /** @param onServed gets the group of each acknowledged job */
     JobUser(SetProgram program, JobHistory history, Consumer<String> onServed) {
@@ -31,7 +36,8 @@ final class JobUser {
     }
 
     void start() {
-        program.loop("add", this::add);
+        program.loop("add", () -> addSeveral(client, client));
+        program.loop("add", this::addInSession);
         program.loop("take", this::take);
         program.loop("take", this::take);
         program.loop("await", this::await);
@@ -44,11 +50,32 @@ final class JobUser {
         return "queue" + program.random.nextInt(2);
     }
 
-    private CompletionStage<?> add() {
+    private CompletionStage<?> addInSession() {
+        return session.filter(KeptSession::isAlive).isPresent()
+                ? addSeveral(client.in(session.get()), session.get())
+                : program.call(
+                        "session",
+                        KeptSession.open(program.connection(), TIME_TO_LIVE),
+                        (opened, failure) -> session = Optional.ofNullable(opened));
+    }
+
+    /** Adds two jobs a moment apart, so that they are in flight together in two messages. */
+    private CompletionStage<?> addSeveral(TypedClient through, Object sender) {
+        CompletionStage<?> first = add(through, sender);
+        program.later(program.random.nextInt(5), () -> {
+            if (!first.toCompletableFuture().isDone()) {
+                add(through, sender);
+            }
+        });
+        return first;
+    }
+
+    private CompletionStage<?> add(TypedClient through, Object sender) {
         Jobs.Add add = new Jobs.Add(anyQueue(), history.commands.begin());
+        history.senders.put(add.job(), sender);
         int shard = SetRun.JOBS.shardOf(add.queue());
         long before = history.shown[shard];
-        return program.call("add", client.submit(add), (number, failure) -> {
+        return program.call("add", through.submit(add), (number, failure) -> {
             history.commands.end(add.job(), failure);
             if (failure == null) {
                 assertThat(number).as("a command follows all earlier replies").isGreaterThan(before);
