@@ -43,9 +43,6 @@ final class SessionCommands {
     private boolean isSending;
     private long nextSequence = 1;
 
-    /** The highest sequence that was refused, perhaps before it reached the log; 0 if none was. */
-    private long lastRefused;
-
     /** Why the session has ended; empty while it has not. */
     private String reason = "";
 
@@ -232,10 +229,8 @@ final class SessionCommands {
             case SET_REMOVED -> session.abandon(refused.reason());
             case BEYOND_WINDOW -> sendAfterPause(sequence);
             case SETTLED -> settle(sequence).completeExceptionally(new OutcomeUnknownException(refused.reason()));
-            default -> {
-                markRefused(sequence);
+            default ->
                 settle(sequence).completeExceptionally(new RefusedException(refused.refusal(), refused.reason()));
-            }
         }
     }
 
@@ -245,23 +240,9 @@ final class SessionCommands {
         return open.containsKey(sequence) && open.get(sequence).insists();
     }
 
-    private synchronized void markRefused(long sequence) {
-        lastRefused = Math.max(lastRefused, sequence);
-    }
-
-    /**
-     * Removes a command that has a final answer. The cluster may wait for a command that it has never seen, until a
-     * later one says that it is settled; so the command that is first now is sent again if it can say that.
-     */
-    private CompletableFuture<Applied> settle(long sequence) {
-        Sent sent;
-        synchronized (this) {
-            sent = open.remove(sequence);
-            if (sent != null && sequence <= lastRefused && !open.isEmpty() && open.firstKey() > sequence) {
-                due.add(open.firstKey());
-            }
-        }
-        sendDue();
+    /** Removes a command that has a final answer. */
+    private synchronized CompletableFuture<Applied> settle(long sequence) {
+        Sent sent = open.remove(sequence);
         return sent == null ? new CompletableFuture<>() : sent.future();
     }
 }

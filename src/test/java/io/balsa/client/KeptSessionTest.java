@@ -101,21 +101,6 @@ final class KeptSessionTest {
     }
 
     @Test
-    void theClusterLearnsThatItNeedNotWaitForARefusedCommand() {
-        KeptSession session = open(LONG);
-        session.submit(bytes("a"));
-        session.submit(bytes("too large"));
-        session.submit(bytes("c"));
-        ReadableTransport.SubmitKept first = submitted();
-        submitted().answer().accept(new Outcome.Refused<>(Outcome.Refusal.TOO_LARGE, "too large"));
-        ReadableTransport.SubmitKept third = submitted();
-
-        first.answer().accept(new Outcome.Done<>(new Applied(1, bytes("a"))));
-
-        assertThat(submitted(third).firstUnacknowledged()).isEqualTo(third.sequence());
-    }
-
-    @Test
     void itIsRenewedAsLongAsTheClusterAnswers() {
         ManualTimers timers = new ManualTimers();
         KeptSession session = opened(KeptSession.open(connection(timers), Duration.ofSeconds(1)), 1000);

@@ -16,8 +16,7 @@ final class ClientSession {
     private long next = 1;
     private long window;
 
-    /** The first sequence of the newest batch that has ended without an answer; 0 if none has. */
-    private long abandoned;
+    private boolean hasAbandoned;
 
     /**
      * @param id the id that the cluster has assigned
@@ -55,15 +54,14 @@ final class ClientSession {
         open.remove(firstSequence);
     }
 
-    /** Ends the batch that begins with this sequence, although the cluster may still wait for it. */
+    /** Ends the batch that begins with this sequence, although a copy of it may still reach the cluster. */
     void abandon(long firstSequence) {
         settle(firstSequence);
-        abandoned = Math.max(abandoned, firstSequence);
+        hasAbandoned = true;
     }
 
-    /** Returns whether a batch from this sequence on has ended without an answer. */
-    boolean hasAbandonedFrom(long sequence) {
-        return abandoned >= sequence;
+    boolean hasAbandoned() {
+        return hasAbandoned;
     }
 
     boolean isBeyondWindow(long sequence) {
@@ -75,8 +73,10 @@ final class ClientSession {
         return open.isEmpty() ? next : open.first();
     }
 
-    /** Halves the window, because the cluster has rejected a sequence as beyond its own. */
-    void narrow() {
-        window = Math.max(1, window / 2);
+    /** Halves the window if it allows a sequence that the cluster has rejected as beyond its own. */
+    void narrowFor(long rejected) {
+        if (!isBeyondWindow(rejected)) {
+            window = Math.max(1, window / 2);
+        }
     }
 }

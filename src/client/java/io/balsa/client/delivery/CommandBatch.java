@@ -18,9 +18,6 @@ final class CommandBatch extends PendingRequest {
     private final List<Call> calls;
     private final Origin origin;
 
-    /** The first unacknowledged sequence that the latest attempt has named. */
-    private long namedFloor;
-
     /** The owner of the session and the queue. */
     interface Origin {
         /** The cluster no longer has the session. */
@@ -54,8 +51,7 @@ final class CommandBatch extends PendingRequest {
         for (int i = 0; i < commands.length; i++) {
             commands[i] = calls.get(i).bytes();
         }
-        namedFloor = session.firstUnacknowledged();
-        return new Request.Submit(session.id(), firstSequence, namedFloor, commands);
+        return new Request.Submit(session.id(), firstSequence, session.firstUnacknowledged(), commands);
     }
 
     @Override
@@ -71,14 +67,6 @@ final class CommandBatch extends PendingRequest {
     @Override
     boolean isTooEarly() {
         return session.isBeyondWindow(firstSequence);
-    }
-
-    /** A node that passes the request on repeats it unchanged, so only a new attempt can end such a wait. */
-    @Override
-    boolean isOutdated() {
-        return session.hasAbandonedFrom(namedFloor)
-                && namedFloor < firstSequence
-                && session.firstUnacknowledged() == firstSequence;
     }
 
     boolean isLarge() {
@@ -109,11 +97,14 @@ final class CommandBatch extends PendingRequest {
         if (!(reply instanceof ClientReply.Submitted submitted) || !fits(submitted)) {
             return false;
         }
-        session.settle(firstSequence);
         int answered = 0;
         while (answered < calls.size() && !isRefused(submitted.statuses()[answered])) {
             answered++;
         }
+        if (answered < calls.size() && submitted.statuses()[answered] == Status.BEYOND_WINDOW) {
+            session.narrowFor(firstSequence + answered);
+        }
+        session.settle(firstSequence);
         boolean isRestOpen =
                 answered < calls.size() && sendRestAgain(answered, submitted.statuses()[answered]);
         int ended = isRestOpen ? answered : calls.size();
@@ -174,7 +165,6 @@ final class CommandBatch extends PendingRequest {
      */
     private boolean sendRestAgain(int from, Status refusal) {
         if (refusal == Status.BEYOND_WINDOW) {
-            session.narrow();
             origin.resend(part(from, calls.size()));
             return true;
         }

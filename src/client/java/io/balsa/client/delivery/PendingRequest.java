@@ -68,9 +68,16 @@ public abstract class PendingRequest {
         return false;
     }
 
-    /** Returns whether the latest attempt may wait for a command that the client has given up since. */
-    boolean isOutdated() {
-        return false;
+    /**
+     * Returns whether the request goes back to its caller when a server is busy. That is so for a command that waits
+     * for earlier ones of the caller's session: only the caller can send those again, or say that it has given them up.
+     */
+    final boolean returnsWhenBusy() {
+        return callersSession() != 0
+                && lane() == Lane.COMMAND
+                && message() instanceof Request.Submit submit
+                && submit.firstUnacknowledged() > 0
+                && submit.firstUnacknowledged() < submit.firstSequence();
     }
 
     /**

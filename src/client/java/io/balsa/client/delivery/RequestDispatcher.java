@@ -300,6 +300,10 @@ public final class RequestDispatcher {
         PendingRequest pending = refused.pending();
         throttle.onRefused(
                 pending, refused.sentAt(), () -> inFlight.commandsWith(refused.endpoint()) + pending.commands(), now);
+        if (refused.isLast() && pending.returnsWhenBusy()) {
+            inFlight.remove(pending);
+            pending.giveUp(problem);
+        }
     }
 
     private void refuse(PendingRequest pending, Outcome.Refusal refusal, String reason) {

@@ -89,7 +89,7 @@ final class RequestSender implements CommandBatch.Origin {
     OptionalLong releaseSession() {
         OptionalLong left = session.map(ClientSession::id).map(OptionalLong::of).orElse(OptionalLong.empty());
         // A command that was given up may arrive until the session is closed, so later ones must stay behind it.
-        session = session.filter(current -> current.hasAbandonedFrom(1));
+        session = session.filter(ClientSession::hasAbandoned);
         return left;
     }
 
@@ -114,7 +114,8 @@ final class RequestSender implements CommandBatch.Origin {
     }
 
     void sendToLeader(Endpoint leader, Context context) {
-        List<PendingRequest> unsent = inFlight.select(pending -> isDueAt(leader, pending) && pending.mayBeSent());
+        List<PendingRequest> unsent =
+                inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader) && pending.mayBeSent());
         hasMoreToSend = false;
         if (unsent.size() > 1) {
             sortWithinSessions(unsent);
@@ -130,10 +131,6 @@ final class RequestSender implements CommandBatch.Origin {
         }
         sendQueries(Call.Kind.LINEARIZABLE_QUERY, leader, context);
         sendQueries(Call.Kind.LEASE_QUERY, leader, context);
-    }
-
-    private static boolean isDueAt(Endpoint leader, PendingRequest pending) {
-        return !pending.isForAnyServer() && (!pending.isWith(leader) || pending.isOutdated());
     }
 
     /**

@@ -91,18 +91,41 @@ final class CommandOrderTest {
                 .containsExactly(1L, 2L, 3L);
     }
 
-    /** A node that passes the later command on would repeat it unchanged, and the cluster would refuse it each time. */
     @Test
-    void theClusterLearnsAtOnceThatItNeedNotWaitForACommand() {
-        client.applies(first, 5).submit(3);
-        ClientRequest.Submit refused = client.getsCommands(S1);
-        client.submit(4);
-        assertThat(client.getsCommands(S1).firstUnacknowledged()).isEqualTo(3);
+    void theWindowShrinksOnlyToThatOfTheCluster() {
+        client.applies(first, 5).submit(new int[100]);
+        for (int left = 100; left > 0; left -= 10) {
+            Status[] statuses = new Status[left];
+            Arrays.setAll(statuses, i -> i < 10 ? Status.DONE : Status.BEYOND_WINDOW);
+            long request = client.getsCommands(S1).request();
+            client.replies(new ClientReply.Submitted(request, statuses, new long[left], new byte[left][0]));
+        }
 
-        client.rejects(refused, Reason.TOO_LARGE);
+        client.submit(new int[100]);
 
-        assertThat(client.getsCommands(S1).firstUnacknowledged()).isEqualTo(4);
-        assertThat(client.passes(Duration.ofMillis(40)).countFor(S1)).isZero();
+        assertThat(client.getsCommands(S1).commands()).hasNumberOfRows(6);
+    }
+
+    @Test
+    void aCommandBehindOthersOfItsCallerGoesBackToThatCaller() {
+        List<Outcome<ClientReply>> relayed = client.relays(8, 2);
+        ClientRequest.Submit ofHttp = client.getsCommands(S1);
+        List<Outcome<Applied>> kept = client.run(SingleRequest.submit(9, 2, 1, new byte[1]));
+
+        client.rejects(client.getsCommands(S1), Reason.BUSY).rejects(ofHttp, Reason.BUSY);
+
+        assertThat(relayed).singleElement().isInstanceOf(Outcome.Unavailable.class);
+        assertThat(kept).singleElement().isInstanceOf(Outcome.Unavailable.class);
+        assertThat(client.passes(Duration.ofMillis(60)).countFor(S1)).isZero();
+    }
+
+    @Test
+    void aRefusalStaysCertainAfterAnEarlierOne() {
+        List<Outcome<Applied>> refused = client.applies(first, 5).submit(LARGE, LARGE);
+
+        client.rejects(client.getsCommands(S1), Reason.TOO_LARGE).rejects(client.getsCommands(S1), Reason.TOO_LARGE);
+
+        assertThat(refused).hasSize(2).allMatch(Outcome.Refused.class::isInstance);
     }
 
     @Test
