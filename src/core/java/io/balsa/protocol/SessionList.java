@@ -44,13 +44,31 @@ public record SessionList(List<Row> sessions, boolean more) {
      * Asks for the sessions whose id is larger than {@code after}.
      *
      * @param lock if it is not empty, only for the holders of the lock with this name in UTF-8, and only for that lock
+     * @param skipped if it is positive, only for the first such session, without so many of its holdings; the lock is
+     *     then empty
      */
-    public record Query(long after, byte[] lock) {
+    public record Query(long after, byte[] lock, long skipped) {
+        /**
+         * Begins {@code skipped}, which takes the place of the lock; UTF-8 never has this byte. The query keeps its
+         * address, because nodes of 1.3.0 know by that alone that it is for administrators.
+         */
+        private static final byte SKIPS = (byte) 0xff;
+
+        public Query(long after, byte[] lock) {
+            this(after, lock, 0);
+        }
+
         public byte[] encode() {
-            return ByteBuffer.allocate(ADDRESS.length + Long.BYTES + lock.length)
+            byte[] rest = skipped > 0
+                    ? ByteBuffer.allocate(1 + Long.BYTES)
+                            .put(SKIPS)
+                            .putLong(skipped)
+                            .array()
+                    : lock;
+            return ByteBuffer.allocate(ADDRESS.length + Long.BYTES + rest.length)
                     .put(ADDRESS)
                     .putLong(after)
-                    .put(lock)
+                    .put(rest)
                     .array();
         }
 
@@ -61,9 +79,14 @@ public record SessionList(List<Row> sessions, boolean more) {
 
         /** Decodes bytes for which {@link #isIn} is true. */
         public static Query decode(byte[] query) {
-            return new Query(
-                    ByteBuffer.wrap(query).getLong(ADDRESS.length),
-                    Arrays.copyOfRange(query, ADDRESS.length + Long.BYTES, query.length));
+            long after = ByteBuffer.wrap(query).getLong(ADDRESS.length);
+            byte[] rest = Arrays.copyOfRange(query, ADDRESS.length + Long.BYTES, query.length);
+            return rest.length == 1 + Long.BYTES && rest[0] == SKIPS
+                    ? new Query(
+                            after,
+                            new byte[0],
+                            Math.max(0, ByteBuffer.wrap(rest).getLong(1)))
+                    : new Query(after, rest);
         }
 
         public boolean wants(Holding holding) {
@@ -78,7 +101,7 @@ public record SessionList(List<Row> sessions, boolean more) {
      * @param ttlMillis log time without a command after which it ends
      * @param replyBytes size of the replies that are kept for it
      * @param holdingCount the number of all its holdings
-     * @param holdings the first {@link #MAX_SHOWN} of them
+     * @param holdings the first {@link #MAX_SHOWN} of those that the query has not skipped
      */
     public record Row(
             long id, long idleMillis, long ttlMillis, long replyBytes, long holdingCount, List<Holding> holdings) {

@@ -79,11 +79,19 @@ final class AllRoutes {
         Stream<Route> ordinary = limited(Stream.of(
                 ofAnyGroup(main, setup.keyValues()),
                 aliases(setup, main),
-                new DashboardRoutes(settings, httpAddresses).routes(),
+                new DashboardRoutes(settings, httpAddresses, withKeyValues()).routes(),
                 tunnels.routes(settings.group()),
                 events(setup),
                 new ShardRoutes(main, setup.shards()).routes()));
         return Stream.concat(ordinary.map(route -> naming(settings.group(), route)), probes(setup, main, connections))
+                .toList();
+    }
+
+    private List<String> withKeyValues() {
+        Stream<String> sets = setup.shards().declared().sets().stream()
+                .filter(set -> setup.shards().declared().machines().get(set).isKeyValues())
+                .map(ShardSet::name);
+        return Stream.concat(Stream.of(setup.config().settings().group()).filter(group -> setup.keyValues()), sets)
                 .toList();
     }
 

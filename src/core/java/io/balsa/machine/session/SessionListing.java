@@ -18,6 +18,7 @@ final class SessionListing {
         List<Map.Entry<Long, Session>> sorted = table.entrySet().stream()
                 .filter(session -> session.getKey() > query.after())
                 .sorted(Map.Entry.comparingByKey())
+                .limit(query.skipped() > 0 ? 1 : Long.MAX_VALUE)
                 .toList();
         List<SessionList.Row> rows = new ArrayList<>();
         long bytes = 0;
@@ -44,7 +45,10 @@ final class SessionListing {
         Session session = listed.getValue();
         boolean all = query.lock().length == 0;
         List<Holding> held = all
-                ? holders.heldBy(id).limit(SessionList.MAX_SHOWN).toList()
+                ? holders.heldBy(id)
+                        .skip(query.skipped())
+                        .limit(SessionList.MAX_SHOWN)
+                        .toList()
                 : holders.locksOf(id).filter(query::wants).toList();
         long count = all ? holders.countHeldBy(id) : held.size();
         List<Holding> shown = held.stream().limit(SessionList.MAX_SHOWN).toList();

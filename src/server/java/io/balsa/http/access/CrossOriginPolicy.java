@@ -4,9 +4,9 @@ import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -20,20 +20,11 @@ import org.apache.pekko.japi.function.Function;
  */
 @InternalApi
 public record CrossOriginPolicy(HttpAddresses httpAddresses) {
-    /** The paths that the dashboard requests from other nodes than its own. */
-    private static final Set<String> SHARED_WITH_MEMBERS = Set.of(
-            "/api/v1/status",
-            "/api/v1/log",
-            "/api/v1/diagnosis",
-            "/api/v1/kv",
-            "/api/v1/locks",
-            "/api/v1/sessions",
-            "/api/v1/shards",
-            "/api/v1/events",
-            "/api/v1/history",
-            "/api/v1/directory",
-            "/health",
-            "/metrics");
+    /** The paths that the dashboard requests from other nodes than its own. Only its lists name a group or a set. */
+    private static final Pattern SHARED_WITH_MEMBERS =
+            Pattern.compile("/health|/metrics|/api/v1/(status|log|diagnosis|shards|history|directory)"
+                    + "|(/(groups|sets)/\\w[\\w.-]*)?/api/v1/(kv|locks|readers)"
+                    + "|(/groups/\\w[\\w.-]*)?/api/v1/sessions");
 
     private static final String POLICY = "Content-Security-Policy";
 
@@ -43,7 +34,7 @@ public record CrossOriginPolicy(HttpAddresses httpAddresses) {
         return request -> {
             Optional<String> origin = foreignOrigin(request)
                     .filter(other ->
-                            SHARED_WITH_MEMBERS.contains(request.getUri().path()));
+                            SHARED_WITH_MEMBERS.matcher(request.getUri().path()).matches());
             if (origin.isEmpty()) {
                 return handler.apply(request).thenApply(CrossOriginPolicy::guarded);
             }

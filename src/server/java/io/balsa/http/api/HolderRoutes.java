@@ -29,7 +29,7 @@ record HolderRoutes(Gateway gateway) {
     List<Route> routes() {
         return List.of(
                 Route.get(Scope.SET, "/api/v1/sessions", this::list)
-                        .withParameters("limit", PageToken.NEXT)
+                        .withParameters("limit", PageToken.NEXT, "lock", "session", "skip")
                         .forAdministrators(),
                 Route.delete(Scope.GROUP, "/api/v1/locks/{name}/holders", this::breakLock)
                         .withParameters("fence")
@@ -37,8 +37,16 @@ record HolderRoutes(Gateway gateway) {
     }
 
     private CompletionStage<HttpResponse> list(RoutedRequest routed) {
-        SessionList.Query query =
-                new SessionList.Query(routed.number(PageToken.NEXT, 1).orElse(0), new byte[0]);
+        OptionalLong session = routed.number("session", 1);
+        if (session.isPresent()) {
+            return show(session.getAsLong(), routed);
+        }
+        if (routed.query("skip").isPresent()) {
+            throw HttpProblem.badRequest("skip is for the holdings of one session; add session=ID");
+        }
+        SessionList.Query query = new SessionList.Query(
+                routed.number(PageToken.NEXT, 1).orElse(0),
+                routed.text("lock").orElse("").getBytes(UTF_8));
         int limit = routed.integer("limit", Integer.MAX_VALUE);
         return page(query).thenApply(whole -> {
             SessionList page = whole.sessions().size() > limit
@@ -51,6 +59,18 @@ record HolderRoutes(Gateway gateway) {
                     page.next(query).map(next -> Long.toString(next.after())).orElse(null));
             return Responses.json(json);
         });
+    }
+
+    private CompletionStage<HttpResponse> show(long session, RoutedRequest routed) {
+        if (routed.query("lock").isPresent() || routed.query(PageToken.NEXT).isPresent()) {
+            throw HttpProblem.badRequest("session names one session; leave out lock and next");
+        }
+        return page(new SessionList.Query(
+                        session - 1, new byte[0], routed.number("skip", 0).orElse(0)))
+                .thenApply(page -> page.sessions().stream()
+                        .filter(row -> row.id() == session)
+                        .toList())
+                .thenApply(rows -> Responses.json(SessionTable.of(rows).json()));
     }
 
     private CompletionStage<HttpResponse> breakLock(RoutedRequest routed) {

@@ -63,9 +63,12 @@ public final class DashboardRoutes {
 
     private final Settings settings;
     private final HttpAddresses httpAddresses;
+    private final List<String> keyValues;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
-    public DashboardRoutes(Settings settings, HttpAddresses httpAddresses) {
+    /** @param keyValues the names of the main group and of the sets, if their state machine is the key-value store */
+    public DashboardRoutes(Settings settings, HttpAddresses httpAddresses, List<String> keyValues) {
+        this.keyValues = List.copyOf(keyValues);
         this.settings = settings;
         this.httpAddresses = httpAddresses;
         FILES.forEach(name -> files.put(name, Responses.resource("browser/" + name)));
@@ -108,12 +111,18 @@ public final class DashboardRoutes {
     }
 
     private CompletionStage<HttpResponse> directory(RoutedRequest routed) {
-        record Directory(String clusterId, String group, String node, long electionTimeoutMax, Map<String, ?> http) {}
+        record Directory(
+                String clusterId,
+                String group,
+                String node,
+                long electionTimeoutMax,
+                Map<String, ?> http,
+                List<String> keyValues) {}
         String node = settings.nodeId().name();
         long timeout = settings.timing().electionMax().toMillis();
         return httpAddresses
                 .look()
-                .thenApply(http ->
-                        Responses.json(new Directory(settings.clusterId(), settings.group(), node, timeout, http)));
+                .thenApply(http -> Responses.json(
+                        new Directory(settings.clusterId(), settings.group(), node, timeout, http, keyValues)));
     }
 }

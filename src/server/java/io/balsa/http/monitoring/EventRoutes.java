@@ -12,6 +12,8 @@ import io.balsa.model.Scope;
 import io.balsa.show.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +63,7 @@ public final class EventRoutes {
                 Route.get(Scope.NODE, "/api/v1/events", this::events)
                         .withParameters("lastEventId")
                         .withHeaders(RouteInputs.LAST_EVENT),
-                Route.get(Scope.NODE, "/api/v1/history", this::history));
+                Route.get(Scope.NODE, "/api/v1/history", this::history).withParameters("lastEventId"));
     }
 
     /** Returns the number of readers. */
@@ -135,8 +137,12 @@ public final class EventRoutes {
         return "id: " + ring.id(number) + "\nevent: " + name + "\ndata: " + data + "\n\n";
     }
 
+    /** The time lets a reader relate the times of the events to its own clock. */
     private CompletionStage<HttpResponse> history(RoutedRequest routed) {
+        record History(String time, List<Map<String, Object>> events) {}
+        long known = routed.query("lastEventId").flatMap(ring::position).orElse(0L);
         List<Map<String, Object>> events = ring.all().stream()
+                .filter(event -> event.number() > known)
                 .map(event -> {
                     Map<String, Object> fields = new LinkedHashMap<>();
                     fields.put("id", ring.id(event.number()));
@@ -144,6 +150,7 @@ public final class EventRoutes {
                     return fields;
                 })
                 .toList();
-        return CompletableFuture.completedFuture(Responses.json(Map.of("events", events)));
+        String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
+        return CompletableFuture.completedFuture(Responses.json(new History(time, events)));
     }
 }

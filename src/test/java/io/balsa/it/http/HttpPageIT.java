@@ -87,6 +87,65 @@ final class HttpPageIT {
     }
 
     @Test
+    void theHolderOfALockIsFoundAndItsHoldingsAreListedInParts() throws Exception {
+        nodes.awaitNewestFormats();
+        nodes.post(1, "/api/v1/sessions", "");
+        String holder = nodes.post(1, "/api/v1/sessions?ttl=10m", "")
+                .json()
+                .get("session")
+                .asText();
+        for (int number = 1; number <= 12; number++) {
+            nodes.put(1, "/api/v1/locks/job-" + number, "", "Idempotency-Key", holder + ":" + number);
+        }
+
+        assertThat(nodes.get(1, "/api/v1/sessions?lock=job-12").json().findValuesAsText("session"))
+                .containsExactly(holder);
+        assertThat(nodes.get(1, "/api/v1/sessions?skip=10&session=" + holder)
+                        .json()
+                        .findValues("name"))
+                .hasSize(2);
+        HttpIT.assertProblem(nodes.get(1, "/api/v1/sessions?skip=10"), 400, "bad-request");
+    }
+
+    @Test
+    void theHistoryContinuesAfterAnEventOfThisProcess() throws Exception {
+        List<String> ids = nodes.get(1, "/api/v1/history").json().findValuesAsText("id");
+
+        assertThat(nodes.get(1, "/api/v1/history?lastEventId=" + ids.get(0))
+                        .json()
+                        .findValuesAsText("id"))
+                .startsWith(ids.get(1));
+        assertThat(nodes.get(1, "/api/v1/history?lastEventId=other-1").json().findValuesAsText("id"))
+                .startsWith(ids.get(0));
+    }
+
+    @Test
+    void aPageOfAnotherMemberMayReadTheListsOfShardsAndNothingElseOfThem() throws Exception {
+        for (String shown : List.of(
+                "/groups/eu.a-1/api/v1/sessions",
+                "/sets/a/api/v1/kv",
+                "/sets/a/api/v1/locks",
+                "/groups/main/api/v1/readers",
+                "/api/v1/readers")) {
+            assertThat(nodes.get(1, shown, "Origin", MEMBER).header(ALLOWED))
+                    .as(shown)
+                    .isEqualTo(MEMBER);
+            assertThat(nodes.get(1, shown, "Origin", "http://127.0.0.1:18053").header(ALLOWED))
+                    .as(shown)
+                    .isEmpty();
+        }
+        for (String other : List.of(
+                "/groups/a-1/api/v1/backup",
+                "/sets/a/api/v1/kv/k",
+                "/groups/a-1/api/v1/config",
+                "/api/v1/readers/r/events")) {
+            assertThat(nodes.get(1, other, "Origin", MEMBER).header(ALLOWED))
+                    .as(other)
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void noOtherAnswerIsRendered() throws Exception {
         nodes.put(1, "/api/v1/kv/k", "<script>alert(1)</script>");
         Answer value = nodes.get(1, "/api/v1/kv/k");

@@ -214,6 +214,23 @@ final class SessionRoomTest {
     }
 
     @Test
+    void theHoldingsOfOneSessionAreListedInParts() {
+        long holder = hold(replica, 2).get(0);
+        IntStream.range(0, 12).forEach(i -> replica.apply(holder, ephemeral("key" + i)));
+
+        List<SessionList.Row> rest = replica.list(new SessionList.Query(0, new byte[0], SessionList.MAX_SHOWN))
+                .sessions();
+
+        assertThat(rest).map(SessionList.Row::holdingCount).containsExactly(13L);
+        assertThat(rest.get(0).holdings())
+                .map(Holding::name)
+                .hasSize(3)
+                .doesNotContainAnyElementsOf(replica.list(ALL).sessions().get(0).holdings().stream()
+                        .map(Holding::name)
+                        .toList());
+    }
+
+    @Test
     void aLongListHasPages() {
         LimitedReplica many = new LimitedReplica(FormatLevel.FOURTH, 0, 2_000);
         List<Long> holders = hold(many, 1_500);
