@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Diagnosis } from '../../server/resources/io/balsa/http/browser/findings.mjs';
 import { KEYS, expiry } from '../../server/resources/io/balsa/http/browser/keys.mjs';
-import { Listing } from '../../server/resources/io/balsa/http/browser/listing.mjs';
+import { Listing, obstacleTo } from '../../server/resources/io/balsa/http/browser/listing.mjs';
 import { Nodes, isDenied } from '../../server/resources/io/balsa/http/browser/nodes.mjs';
 import { Picture } from '../../server/resources/io/balsa/http/browser/picture.mjs';
-import { SESSIONS } from '../../server/resources/io/balsa/http/browser/sessions.mjs';
+import { SESSIONS, readMore } from '../../server/resources/io/balsa/http/browser/sessions.mjs';
 import { duration, lines, pieces, size, visible } from '../../server/resources/io/balsa/http/browser/text.mjs';
 import { quotas, versions } from '../../server/resources/io/balsa/http/browser/usage.mjs';
 import { hashOf, place } from '../../server/resources/io/balsa/http/browser/views.mjs';
@@ -96,6 +96,80 @@ test('a refusal is reported although the next node is dead, unless another node 
   const a = [401, '{"code":"unauthenticated"}'];
   await assert.rejects(answering({ a }).ask('/'), isDenied);
   assert.deepEqual(await answering({ a, c: [200, '{"ok":true}'] }).ask('/'), { ok: true });
+});
+
+test('a slow request leaves a frozen node as soon as another node answers', { timeout: 10000 }, async () => {
+  const nodes = answering({ b: [200, '"b"'] });
+  const { send } = nodes;
+  nodes.send = (address, path, signal) => (address === 'b' ? send(address)
+    : new Promise((answer, fail) => signal.addEventListener('abort', fail)));
+  const running = setTimeout(() => {}, 10000); // Node.js does not wait for the timeout of a signal
+
+  const diagnosis = nodes.ask('/diagnosis', { timeout: 3600_000 });
+  assert.equal((await nodes.answer('/status', { timeout: 1, isProbe: true })).address, 'b');
+
+  assert.equal(await diagnosis, 'b');
+  clearTimeout(running);
+});
+
+test('a list is stale when no node answers or when it is old, and a shard needs no leader of main', async () => {
+  const listing = new Listing(SESSIONS, { ask: async () => ({ sessions: [] }) }, () => {});
+  await listing.keepUp(0);
+  assert.deepEqual([[false, 0], [true, 0], [false, 60000]].map(([isOutOfReach, age]) =>
+    listing.isStale(isOutOfReach, listing.readAt + age)), [false, true, true]);
+  assert.equal(obstacleTo(listing, seen(1, LEADER), { silentMs: 5000 }), 'No node answers');
+  assert.match(obstacleTo(listing, seen(1, DEAD), { silentMs: 0 }), /needs a leader/);
+  listing.cover(['groups/lots-1']);
+  assert.equal(obstacleTo(listing, seen(1, DEAD), { silentMs: 0 }), '');
+});
+
+test('a state machine without keys is no failure', async () => {
+  const listing = new Listing(KEYS, { ask: () => Promise.reject({ code: 'other-machine' }) }, () => {});
+  listing.cover(['groups/lots-1']);
+  await listing.keepUp(0);
+  assert.equal(listing.trouble(''), '');
+  assert.equal(listing.found(), 'There are no keys in lots-1: the state machine is of a kind that has none.');
+});
+
+test('a link leads to its page, or to the last one', async () => {
+  const ask = async (path) => {
+    const page = Number(/next=(\d)/.exec(path)?.[1] ?? 1);
+    return { entries: [page], next: page < 4 ? String(page + 1) : null };
+  };
+  for (const [wanted, reached] of [[3, 3], [9, 4]]) {
+    const listing = new Listing(KEYS, { ask }, () => {});
+    listing.open('', place(hashOf({ subject: KEYS, prefix: '', page: wanted })).page);
+    await listing.keepUp(0);
+    assert.deepEqual([listing.page.entries, listing.number()], [[reached], reached]);
+    listing.back();
+    assert.equal(listing.number(), reached - 1);
+  }
+});
+
+test('sessions are searched in all pages, and the search stays out of addresses', async () => {
+  const session = (id, name, client, holdingCount = 1) => ({ session: id, holdings: [{ name, client }], holdingCount });
+  const ask = async (path) => {
+    assert.doesNotMatch(path, /77/);
+    return path.includes('next=') ? { sessions: [session(3, 'job-77', ''), session(4, 'b', 'host-77')] }
+      : { sessions: [session(1, 'a', ''), session(2, 'b', '', 11), session(1771, 'c', '')], next: '2' };
+  };
+  const listing = new Listing(SESSIONS, { ask }, () => {});
+  listing.open('77');
+  await listing.keepUp(0);
+  assert.deepEqual(listing.page.sessions.map((one) => one.session), [1771, 3, 4]);
+  assert.match(SESSIONS.note(listing.page, null, listing), /^Of 1 more, only the first ten/);
+  assert.equal(hashOf({ subject: SESSIONS, prefix: '77' }), '#/sessions');
+});
+
+test('the further holdings of a session are read in parts', async () => {
+  const all = Array.from({ length: 24 }, (unused, i) => i);
+  const ask = async (path) => {
+    const skip = Number(/^\/groups\/lots-1\/api\/v1\/sessions\?session=5&skip=(\d+)$/.exec(path)[1]);
+    return { sessions: [{ holdings: all.slice(skip, skip + 10) }] };
+  };
+  const listed = { session: 5, scope: 'groups/lots-1', holdingCount: 24 };
+  assert.deepEqual(await readMore(listed, 10, { ask }), all.slice(10));
+  await assert.rejects(readMore(listed, 10, { ask: async () => ({ sessions: [] }) }), /has changed or ended/);
 });
 
 test('a prefix survives the address', () => {

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { raised } from '../../server/resources/io/balsa/http/browser/findings.mjs';
-import { Clock, Live, Stream, requests, translated } from '../../server/resources/io/balsa/http/browser/live.mjs';
-import { texts } from '../../server/resources/io/balsa/http/browser/locks.mjs';
+import { requests } from '../../server/resources/io/balsa/http/browser/live.mjs';
+import { LOCKS } from '../../server/resources/io/balsa/http/browser/locks.mjs';
 import { cut, termAt } from '../../server/resources/io/balsa/http/browser/log.mjs';
 import { Picture } from '../../server/resources/io/balsa/http/browser/picture.mjs';
 import { Tape } from '../../server/resources/io/balsa/http/browser/tape.mjs';
 import { Lines, NotATrace, readTraces } from '../../server/resources/io/balsa/http/browser/trace.mjs';
-import { sentence } from '../../server/resources/io/balsa/http/browser/words.mjs';
+import { mood, sentence } from '../../server/resources/io/balsa/http/browser/words.mjs';
 
 const at = (t, node, role, term, event, more) => ({ t, node, role, term, event, ...more });
 const span = (from, to, term) => ({ from, to, term });
@@ -127,39 +127,6 @@ test('a moment is found by its time', () => {
   assert.deepEqual([0, 5, 6, 7.5, 100].map((t) => tape.indexAt(t)), [0, 2, 4, 5, 8]);
 });
 
-test('an event that came while the nodes were asked is newer than their answers', () => {
-  const node = {
-    id: 'n1', reachable: true, role: 'candidate', voter: true, term: 2, votedFor: 'n1', last: 0, durable: 0, commit: 0,
-    applied: 0, snapshotIndex: 0, leaderContact: null, state: 'connected',
-  };
-  const picture = reduced([
-    { t: 5, ...translated('stateChanged', { node: 'n1', term: 2, from: 'Candidate', to: 'Leader', reason: 'granted' }) },
-    { t: 6, event: 'status', asked: 4, status: { nodes: [node] } },
-  ]);
-  assert.equal(picture.leader().id, 'n1');
-  picture.apply({ t: 9, event: 'status', asked: 7, status: { nodes: [{ ...node, reachable: false }] } });
-  assert.equal(sentence(picture), 'No node leads, and nothing can be written: 0 of 1 answer, 1 is needed. n1 does not answer.');
-});
-
-test('a stream of events may be torn anywhere', () => {
-  const text = 'retry: 1000\n: hello\n\nid: a-1\nevent: termChanged\ndata: {"node":"n\u00fc"}\n\n:\n\nid: a-2\nevent: x\ndata: {}\n\n';
-  for (let tear = 0; tear <= text.length; tear++) {
-    const stream = new Stream();
-    const found = [...stream.take(text.slice(0, tear)), ...stream.take(text.slice(tear))];
-    assert.deepEqual(found.map(({ id, event }) => [id, event]), [['a-1', 'termChanged'], ['a-2', 'x']], `torn at ${tear}`);
-  }
-});
-
-test('what arrives late is shown when it happened, whatever the clock of its node', () => {
-  const at = (ms) => new Date(ms).toISOString();
-  for (const skew of [-60000, 0, 60000]) {
-    const clock = new Clock();
-    assert.equal(clock.happened(at(100000 + skew), 100020), 100020, 'the first is shown when it arrives');
-    assert.equal(clock.happened(at(101000 + skew), 101005), 101005, 'one that is faster too');
-    assert.equal(clock.happened(at(102000 + skew), 132000), 102005, 'one that had to wait when it happened');
-  }
-});
-
 test('a silence is counted until the nodes were asked, however long they took to answer', () => {
   const node = {
     id: 'n1', reachable: true, role: 'follower', voter: true, term: 2, votedFor: null, last: 0, durable: 0, commit: 0,
@@ -207,8 +174,8 @@ test('traces of several nodes are put in order by their clocks', async () => {
     `{"t":1000000000,"node":"${node}","role":"Follower","term":1,"event":"applied","index":1}\n`,
   ]);
   const order = [];
-  await readTraces([file('n2', 5), file('n1', 1)], ({ node }) => order.push(node), () => {});
-  assert.deepEqual(order, ['n1', 'n2']);
+  await readTraces([file('n2', 5), file('n1', 1)], ({ node, event }) => order.push(`${node} ${event}`), () => {});
+  assert.deepEqual(order, ['n1 applied', 'n1 ended', 'n2 applied']);
 });
 
 const member = (id, more) => ({ id, voter: true, reachable: true, role: 'follower', state: 'replicating', term: 7,
@@ -233,9 +200,13 @@ test('a lock is shown with its holders, its fence and the queue, as it was at ea
   const lock = { name: 'backup', limit: 1, fence: 1204, holders: [{ value: 'host-a', fence: 1204, permits: 1 }],
     holderCount: 1, waiting: [], waitingCount: 0 };
   const queue = ['b', 'c', '', 'e'].map((value) => ({ value }));
-  assert.deepEqual(texts(lock), ['backup', 'host-a', '1,204', '–']);
-  assert.deepEqual(texts({ ...lock, limit: 3, waiting: queue, waitingCount: 2000 }),
-    ['backup', 'host-a (1 of 3)', '1,204', 'b, c, (no name) and 1,997 more']);
+  const cells = (one) => LOCKS.columns.map(({ of }) => of(one));
+  assert.deepEqual(cells(lock).map((cell) => cell.first ?? cell),
+    ['backup', 'host-a', '1,204', '–', '#/sessions?lock=backup']);
+  const [, held, , waiting] = cells({ ...lock, limit: 3, waiting: queue, waitingCount: 2000 });
+  assert.deepEqual([held.first, held.rest], ['host-a (1 of 3)', '']);
+  assert.deepEqual(waiting,
+    { first: 'b, c, (no name)', label: 'and 1,997 more', rest: 'e, and 1,996 that are not listed' });
 
   const tape = taped([
     { event: 'locks', locks: { list: [lock], more: false }, t: 5 },
@@ -258,22 +229,68 @@ test('alarms are listed once with their nodes, the critical ones first, until th
 });
 
 test('a node that its peers refuse says why', () => {
-  const nodes = [member('n1', { role: 'leader', state: 'leading' }), member('n2', { state: 'quiet' })];
+  const nodes = [member('n1', { role: 'leader', state: 'leading' }), member('n2')];
+  const detail = 'n2 is refused by n1: its data folder is another one';
   const picture = reduced([{ event: 'status', status: { nodes }, asked: 1, t: 1 }]);
   assert.equal(sentence(picture), 'n1 leads in term 7. All 2 nodes keep up.');
-  picture.apply({ event: 'admission', of: 'n2', refusal: 'n2 is refused by n1: its data folder is another one', t: 2 });
+  picture.apply({ event: 'health', of: 'n2', failing: [{ name: 'admitted', detail }], t: 2 });
   assert.equal(sentence(picture), 'n1 leads in term 7. n2 is refused by n1: its data folder is another one.');
-  picture.apply({ event: 'admission', of: 'n2', refusal: null, t: 3 });
+  picture.apply({ event: 'health', of: 'n2', failing: [], t: 3 });
   assert.equal(sentence(picture), 'n1 leads in term 7. All 2 nodes keep up.');
 });
 
-test('a stream with an event that cannot be shown is closed', { timeout: 30000 }, async () => {
-  let cancel;
-  const closed = new Promise((resolve) => { cancel = resolve; });
-  const start = (node) => node.enqueue(new TextEncoder().encode('id: 1\nevent: commitAdvanced\ndata: {\n\n'));
-  const nodes = { send: async () => ({ ok: true, body: new ReadableStream({ start, cancel }) }) };
+/** Returns the trace of a node, whose events are given as milliseconds, role, term, name and further fields. */
+const traceOf = (node, ...events) => new File([
+  `{"balsa-trace":1,"cluster":"c","group":"main","node":"${node}","began":"2026-01-01T00:00:00Z"}\n`,
+  ...events.map(([ms, role, term, event = 'ballot', more]) =>
+    `${JSON.stringify(at(ms * 1e6, node, role, term, event, more))}\n`),
+], `${node}.jsonl`);
 
-  await assert.rejects(new Live(new Tape(), nodes, () => {}).stream('node'), SyntaxError);
+async function replayed(...files) {
+  const tape = new Tape();
+  await readTraces(files, (event) => tape.push(event), () => {});
+  return tape;
+}
 
-  await closed;
+const appendFrom = (from, term) => ['receive', { from, message: { kind: 'AppendEntries', term } }];
+const leaders = (picture) => picture.servers().filter(({ role }) => role === 'Leader').map(({ id }) => id);
+
+test('a leader that was killed leads no longer than its trace lasts', async () => {
+  const tape = await replayed(
+    traceOf('n1', [100, 'Leader', 1]),
+    traceOf('n2', [102, 'Follower', 1, ...appendFrom('n1', 1)], [900, 'Leader', 2], [5000, 'Leader', 2]),
+    traceOf('n3', [100, 'Follower', 1], [4900, 'Follower', 2]));
+  assert.deepEqual(leaders(tape.at(tape.indexAt(tape.firstTime + 500))), []);
+  assert.equal(sentence(tape.head), 'n2 leads in term 2. The trace of n1 has ended.');
+  assert.equal(mood(tape.head), 'uneasy');
+});
+
+test('a trace that begins again has ended before, and a node whose trace has ended may still send', async () => {
+  const twice = new File([traceOf('n1', [100, 'Leader', 1]), traceOf('n1', [9000, 'Follower', 2])], 'n1.jsonl');
+  assert.deepEqual((await replayed(twice)).events.map(({ event }) => event), ['ballot', 'ended', 'ballot']);
+
+  const tape = await replayed(traceOf('n1', [100, 'Leader', 1]),
+    traceOf('n2', [3000, 'Follower', 1, ...appendFrom('n1', 1)]));
+  assert.equal(sentence(tape.head), 'n1 leads in term 1.');
+});
+
+test('an old leader is shown beside a new one only if it still acts, and then it is not green', async () => {
+  const tape = await replayed(
+    traceOf('n3', [1, 'Follower', 1, ...appendFrom('n1', 1)], [900, 'Follower', 2, ...appendFrom('n2', 2)]));
+  assert.deepEqual(leaders(tape.head), ['n2']);
+
+  tape.push(at(0, 'n1', 'Leader', 1, 'applied', { index: 1 }));
+  assert.equal(sentence(tape.head), 'n2 leads in term 2. n1 still acts as the leader of term 1.');
+  assert.equal(mood(tape.head), 'uneasy');
+  assert.deepEqual(tape.head.servers().map((server) => tape.head.isDeposed(server)), [true, false, false]);
+});
+
+test('an incomplete event is refused with its file and line', async () => {
+  for (const event of ['commit', 'role', 'applied', 'append', 'send', 'members', 'snapshot']) {
+    const broken = traceOf('n1', [1, 'Leader', 1], [2, 'Leader', 1, event]);
+    const message = `n1.jsonl, line 3: the event ${event} is incomplete. Delete that line.`;
+    await assert.rejects(replayed(broken), { message });
+    await assert.rejects(replayed(traceOf('n2', [1, 'Follower', 1]), broken), { message });
+  }
+  await assert.rejects(replayed(new File(['a poem'], 'poem.txt')), /poem\.txt is not a trace/);
 });

@@ -2,6 +2,7 @@
 
 import { byId, el, redraw, say } from './dom.mjs';
 import { duration, timeOfDay } from './text.mjs';
+import { ofShards } from './words.mjs';
 
 const AGAIN_MS = 5000;
 
@@ -25,7 +26,8 @@ export function raised(picture) {
 /** Returns a text that changes when a diagnosis is out of date. */
 function situation(picture) {
   const servers = picture.servers().map(({ id, up, alarms }) => [id, up, alarms.map(({ name }) => name)]);
-  return JSON.stringify([picture.leader()?.id, servers]);
+  const shards = ofShards(picture).filter(([mood]) => mood !== 'unknown');
+  return JSON.stringify([picture.leader()?.id, servers, shards]);
 }
 
 /** The newest diagnosis of a running cluster. Needs no browser. */
@@ -47,7 +49,7 @@ export class Diagnosis {
     this.told();
   }
 
-  /** Returns the findings to show, a verdict on them, and whether they are stale. */
+  /** Returns the findings to show, a verdict on them, and whether they are stale, or else a current diagnosis. */
   shown(picture, now) {
     const alarms = raised(picture);
     if (!this.report) {
@@ -56,13 +58,15 @@ export class Diagnosis {
         : 'Looking for problems…';
       return { ...ofAlarms(alarms), verdict };
     }
-    const critical = CRITICAL.concat(alarms.filter((alarm) => alarm.critical).map(({ name }) => name));
+    const critical = CRITICAL.concat(alarms.filter((alarm) => alarm.critical).map(({ name }) => name),
+      picture.shards?.all.flatMap((shard) => shard.alarms) ?? []);
     const findings = this.report.findings.map((one) => ({ ...one, critical: critical.includes(one.kind) }));
     const stale = this.about !== situation(picture) || now > this.at + DIAGNOSIS_MS;
     const count = ['Nothing looks wrong', 'One thing looks wrong'][findings.length]
       ?? `${findings.length} things look wrong, the worst first`;
     const time = timeOfDay(this.at);
-    return { findings, stale, verdict: stale ? `Looking again. The last look was at ${time}.` : `${count} (${time}).` };
+    const verdict = stale ? `Looking again. The last look was at ${time}.` : `${count} (${time}).`;
+    return { findings, stale, isCurrent: !stale, verdict };
   }
 }
 

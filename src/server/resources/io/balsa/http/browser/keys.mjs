@@ -3,6 +3,7 @@
 import { byId, el, say, stored } from './dom.mjs';
 import { READ_MS } from './listing.mjs';
 import { withQuery } from './nodes.mjs';
+import { within } from './scopes.mjs';
 import { bytes, duration, hex, lines, size } from './text.mjs';
 
 const LISTED_BYTES = 160;
@@ -27,7 +28,7 @@ export async function readWhole({ key, keyEncoding, scope }, nodes) {
     before.push(last - 1, ...Array(MAX_KEY_BYTES - before.length - 1).fill(0xff));
   }
   const next = btoa(String.fromCharCode(...before)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  const path = `${scope ? `/${scope}` : ''}/api/v1/kv`;
+  const path = within(scope, '/api/v1/kv');
   const { entries: [entry] } = await nodes.ask(withQuery(path, { limit: 1, next }), { timeout: READ_MS });
   if (entry?.key !== key || entry.keyEncoding !== keyEncoding) {
     throw new Error('The key is gone');
@@ -70,6 +71,7 @@ function drawValue(entry, nodes) {
 export const KEYS = {
   name: 'keys', path: '/api/v1/kv', parameters: { maxValueBytes: LISTED_BYTES }, role: 'read', polls: true,
   hasPrefix: true, field: 'entries', id: ({ key, keyEncoding }) => `${keyEncoding} ${key}`, coversSets: true,
+  ofKeyValues: true,
   note: (page) => (page?.knowsExpiries === false
     ? 'Below format level 5 a cluster does not say when keys expire.' : ''),
   columns: [

@@ -1,13 +1,10 @@
 // Draws the page of keys, locks or sessions that a listing has read.
 
 import { arrange, byId, drawTitles, el, redraw, say } from './dom.mjs';
-import { Listing } from './listing.mjs';
-import { choices, covered, nameOf } from './scopes.mjs';
+import { Listing, obstacleTo } from './listing.mjs';
+import { PLACE, choices, covered } from './scopes.mjs';
 import { drawReplicas, replicaMap } from './shards.mjs';
 import { timeOfDay } from './text.mjs';
-import { number } from './words.mjs';
-
-const PLACE = { title: 'in', of: ({ scope }) => nameOf(scope) };
 
 /**
  * Besides what a `Listing` needs, a subject has the `field` of the answer with its items, the `id` of an item, a `note`
@@ -27,18 +24,19 @@ export class ListView {
     on('refresh', () => { this.listing.due = 0; });
   }
 
-  /** Shows the first page of a subject; nothing for no subject. */
-  open(subject, prefix, scope = '') {
+  /** Shows the list at a place of `views.mjs`; nothing if that has no subject. */
+  open({ subject, prefix, scope = '', page, lock }) {
     this.listing?.forget();
     this.listing = subject ? new Listing(subject, this.nodes, this.told) : null;
-    this.listing?.open(prefix);
-    Object.assign(this, { scope, rows: new Map(), drawn: null });
+    this.listing?.open(prefix, page, lock);
+    Object.assign(this, { scope, rows: new Map() });
     byId('rows').replaceChildren();
     byId('whole').close();
     byId('list').hidden = !subject;
     if (subject) {
       byId('list').className = subject.name;
-      byId('search').hidden = !subject.hasPrefix;
+      byId('search').hidden = !subject.hasPrefix && !subject.matches;
+      say(byId('sought'), subject.hasPrefix ? 'Prefix' : 'Id, lock, key or client');
       byId('refresh').hidden = subject.polls;
       say(byId('h-list'), subject.name);
     }
@@ -62,47 +60,38 @@ export class ListView {
   }
 
   /**
-   * @param obstacle why the cluster cannot be read now; empty if it can
+   * @param contact from `Live.contact`
    */
-  draw(obstacle, picture) {
+  draw(picture, contact) {
     const { listing } = this;
     listing.cover(covered(listing.subject, this.scope, picture.status));
     this.drawShards(picture.status);
     drawTitles(byId('rows'), this.columns().map(({ title }) => title));
-    if (!obstacle) {
+    const obstacle = obstacleTo(listing, picture, contact);
+    if (!obstacle && picture.status) { // only the status says which groups there are
       listing.keepUp(Date.now());
     }
     const { subject, page, cursors } = listing;
-    const items = page?.[subject.field] ?? [];
     const trouble = listing.trouble(obstacle);
     say(byId('trouble'), trouble);
-    say(byId('found'), page ? this.found(items.length) : trouble ? '' : 'Reading…');
-    say(byId('note'), subject.note(page, picture));
+    say(byId('found'), page ? listing.found() : trouble ? '' : 'Reading…');
+    say(byId('note'), subject.note(page, picture, listing));
     say(byId('read'), page ? `read at ${timeOfDay(listing.readAt)}` : '');
-    byId('list').toggleAttribute('data-stale', Boolean(page && trouble));
-    byId('items').hidden = items.length === 0;
+    byId('list').toggleAttribute('data-stale', listing.isStale(obstacle || !contact.isCurrent, Date.now()));
     byId('previous').setAttribute('aria-disabled', String(cursors.length === 0));
     byId('next').setAttribute('aria-disabled', String(!page?.next));
-    if (this.drawn !== page) {
-      this.drawn = page;
-      this.rows = new Map(items.map((item) => [`${item.scope} ${subject.id(item)}`, this.row(item)]));
-      arrange(byId('rows'), [...this.rows.values()].map(({ element }) => element));
-    }
+    this.drawRows(page?.[subject.field] ?? [], picture.status);
   }
 
-  found(count) {
-    const { subject, page, cursors, prefix, scopes } = this.listing;
-    if (count === 0) {
-      const where = scopes.length === 1 && scopes[0] ? ` in ${nameOf(scopes[0])}` : '';
-      const which = `${cursors.length ? 'more ' : ''}${subject.name}${prefix ? ' with this prefix' : ''}`;
-      return `There are no ${which}${where}.`;
-    }
-    return `Page ${number(cursors.length + 1)}: ${count} ${count === 1 ? subject.name.slice(0, -1) : subject.name}${
-      page.next ? ', and more follow' : ''}.`;
+  drawRows(items, status) {
+    const { subject } = this.listing;
+    byId('items').hidden = items.length === 0;
+    this.rows = new Map(items.map((item) => [`${item.scope} ${subject.id(item)}`, this.row(item, status)]));
+    arrange(byId('rows'), [...this.rows.values()].map(({ element }) => element));
   }
 
   /** Changes only the cells whose data has changed, so that the focus and selected text stay. */
-  row(item) {
+  row(item, status) {
     const { subject, page } = this.listing;
     const row = this.rows.get(`${item.scope} ${subject.id(item)}`) ?? {
       element: el('tr', {}, ...this.columns().map(({ title }, i) =>
@@ -110,7 +99,7 @@ export class ListView {
       drawn: [],
     };
     this.columns().forEach(({ of, draw }, i) => {
-      const data = of(item, page);
+      const data = of(item, page, status);
       if (row.drawn[i] !== JSON.stringify(data)) {
         row.drawn[i] = JSON.stringify(data);
         row.element.children[i].replaceChildren(el('div', {}, ...(draw ? draw(data, this.nodes) : [data])));

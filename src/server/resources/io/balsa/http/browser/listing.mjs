@@ -2,13 +2,34 @@
 // no browser.
 
 import { isDenied, withQuery } from './nodes.mjs';
+import { nameOf, within } from './scopes.mjs';
 import { timeOfDay } from './text.mjs';
+import { number } from './words.mjs';
 
 const ROWS = 50;
+const SEARCHED_ROWS = 500;
 const AGAIN_MS = 3000;
+const OLD_MS = 15000;
 
 /** Longer than a node looks for a leader, so that the page learns the reason. */
 export const READ_MS = 8000;
+
+/**
+ * Returns why a list cannot be read; empty if it can, or if only a request would tell.
+ *
+ * @param contact from `Live.contact`
+ */
+export function obstacleTo({ subject, scopes }, picture, { refused, silentMs }) {
+  if (refused) {
+    return picture.status ? '' : `That needs the role ${subject.role}`;
+  }
+  if (silentMs > 0) {
+    return 'No node answers';
+  }
+  const needsMain = picture.status && scopes.some((scope) => ['', `groups/${picture.status.group}`].includes(scope));
+  return needsMain && !subject.needsNoLeader && !picture.leader()
+    ? 'That needs a leader, and no node leads. The overview says what to do' : '';
+}
 
 export class Listing {
   /**
@@ -21,18 +42,28 @@ export class Listing {
     this.open('');
   }
 
-  /** Goes to the first page of a prefix. */
-  open(prefix) {
-    Object.assign(this, { prefix, cursors: [] });
+  /**
+   * Goes to a page of a prefix, or of a search.
+   *
+   * @param wanted the number of the page, which is reached through the pages before it
+   * @param lock lists only the holders of this lock
+   */
+  open(prefix, wanted = 1, lock = '') {
+    Object.assign(this, { prefix, wanted, lock, cursors: [] });
     this.forget();
   }
 
-  /** Goes to the first page if these are other scopes than before. */
+  /** Begins again if these are other scopes than before. */
   cover(scopes) {
     if (String(scopes) !== String(this.scopes)) {
       this.scopes = scopes;
-      this.open(this.prefix);
+      this.open(this.prefix, this.wanted, this.lock);
     }
+  }
+
+  /** Returns the number of the page that is shown, or is being read. */
+  number() {
+    return Math.max(this.wanted, this.cursors.length + 1);
   }
 
   forward() {
@@ -69,34 +100,73 @@ export class Listing {
     }
   }
 
-  ask(scope, next, signal) {
-    const { path, parameters, isWhole } = this.subject;
-    const query = isWhole ? {} : { ...parameters, prefix: this.prefix, limit: ROWS, next };
-    return this.nodes.ask(withQuery(scope ? `/${scope}${path}` : path, query), { signal, timeout: READ_MS });
+  /** Returns true if the page itself has to search the items, because their route cannot. */
+  searches() {
+    return Boolean(this.subject.matches && this.prefix);
   }
 
-  /** Fills a page from the scopes in turn. It passes over one whose state machine cannot have such items. */
-  async askInTurn(signal) {
-    const { subject: { field }, scopes } = this;
-    let page = { [field]: [], next: this.cursors.at(-1) ?? { at: 0 } };
+  /** A state machine that cannot have such items has an empty page, which `lacks` them. */
+  async ask(scope, next, signal) {
+    const { path, parameters, isWhole, hasPrefix, field } = this.subject;
+    const limit = this.searches() ? SEARCHED_ROWS : ROWS;
+    const query = isWhole ? {} : { ...parameters, prefix: hasPrefix && this.prefix, lock: this.lock, limit, next };
+    return this.nodes.ask(withQuery(within(scope, path), query), { signal, timeout: READ_MS }).catch((failure) =>
+      (failure.code === 'other-machine' ? { [field]: [], lacks: true } : Promise.reject(failure)));
+  }
+
+  /** Fills a page from the scopes in turn. It counts the items that a search has left out but has not seen whole. */
+  async askInTurn(cursor, signal) {
+    const { subject: { field, matches, isCut }, scopes, prefix } = this;
+    let page = { [field]: [], next: cursor ?? { at: 0 }, lacks: true, unsearched: 0 };
     while (page.next && page[field].length < ROWS) {
       const { at, token } = page.next;
-      const part = await this.ask(scopes[at], token, signal).catch((failure) =>
-        (failure.code === 'other-machine' && scopes.length > 1 ? { [field]: [] } : Promise.reject(failure)));
-      const items = [...page[field], ...part[field].map((item) => ({ ...item, scope: scopes[at] }))];
-      const next = part.next ? { at, token: part.next } : at + 1 < scopes.length && { at: at + 1 };
-      page = { ...page, ...part, [field]: items, next };
+      const part = await this.ask(scopes[at], token, signal);
+      const left = new Set(this.searches() ? part[field].filter((item) => !matches(item, prefix)) : []);
+      const found = part[field].filter((item) => !left.has(item)).map((item) => ({ ...item, scope: scopes[at] }));
+      page = {
+        ...page, ...part, [field]: [...page[field], ...found], lacks: page.lacks && part.lacks,
+        next: part.next ? { at, token: part.next } : at + 1 < scopes.length && { at: at + 1 },
+        unsearched: page.unsearched + [...left].filter((item) => isCut(item)).length,
+      };
     }
     return page;
   }
 
   async read(signal) {
+    const cursors = [...this.cursors];
+    const ask = () => (this.scopes[0] || this.searches()
+      ? this.askInTurn(cursors.at(-1), signal) : this.ask('', cursors.at(-1), signal));
     try {
-      const page = await (this.scopes[0] ? this.askInTurn(signal) : this.ask('', this.cursors.at(-1), signal));
-      return { page, readAt: Date.now(), failure: null };
+      let page = await ask();
+      while (page.next && cursors.length + 1 < this.wanted) {
+        cursors.push(page.next);
+        page = await ask();
+      }
+      return { page, cursors, wanted: 1, readAt: Date.now(), failure: null };
     } catch (failure) {
       return isDenied(failure) ? { failure, page: null } : { failure };
     }
+  }
+
+  /** Returns true if there is a page, and it is old or could not be read again. */
+  isStale(isOutOfReach, now) {
+    return Boolean(this.page && (isOutOfReach || this.failure || now - this.readAt > OLD_MS));
+  }
+
+  /** Returns what the page has, in words. */
+  found() {
+    const { subject: { name, field }, page, cursors, prefix, scopes } = this;
+    const count = page[field].length;
+    if (count > 0) {
+      return `Page ${number(cursors.length + 1)}: ${count} ${count === 1 ? name.slice(0, -1) : name}${
+        page.next ? ', and more follow' : ''}.`;
+    }
+    const where = scopes.length === 1 && scopes[0] ? ` in ${nameOf(scopes[0])}` : '';
+    if (page.lacks) {
+      return `There are no ${name}${where}: the state machine is of a kind that has none.`;
+    }
+    const which = this.searches() ? ' with this text' : prefix ? ' with this prefix' : '';
+    return `There are no ${cursors.length ? 'more ' : ''}${name}${which}${where}.`;
   }
 
   /**

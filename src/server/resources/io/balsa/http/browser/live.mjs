@@ -1,10 +1,14 @@
 // Watches a running cluster: asks one node for the state of all, and reads the events of every node within reach.
 
+import { Events, translated } from './events.mjs';
+import { LOCKS } from './locks.mjs';
 import { termAt } from './log.mjs';
 import { isDenied } from './nodes.mjs';
+import { covered, within } from './scopes.mjs';
 
 const STATUS_MS = 400;
 const LOG_MS = 800;
+const SHARDS_MS = 1000;
 const LOAD_MS = 2000;
 const DIRECTORY_MS = 5000;
 const MOST_LOCKS = 20;
@@ -17,60 +21,19 @@ const TIMEOUT_MS = 1800;
 /** When no node has reported in time, the nodes or the network may only be slow. */
 const PATIENT_MS = 6000;
 
+/** The age up to which a status is current, and the wait for one after which the nodes count as silent. */
+const CURRENT_MS = 2500;
+const SILENT_MS = 4000;
+
+/** How long a request for the status waits for the events before it. The first ones are a node's whole history. */
+const EVENTS_MS = 150;
+const FIRST_EVENTS_MS = 1000;
+
 const PAGES = 3;
 export const WINDOW = 40;
-const NEVER = '0-0';
 
 const ROUTE = 'route="/api/v1/(?:kv/\\{key\\}|commands)"';
 const LATENCY = new RegExp(`^raft_http_requests_seconds_(count|sum)\\{[^}]*${ROUTE}[^}]*\\} (\\S+)$`);
-
-/** Translates an event of the HTTP API into one with the names of trace.md. */
-export function translated(name, data, role) {
-  const event = { node: data.node, role: role ?? 'Unknown', term: data.term, live: true };
-  const election = (what) => ({ ...event, event: 'election', what, reason: data.reason });
-  switch (name) {
-    case 'stateChanged':
-      return { ...event, event: 'role', role: data.to, from: data.from, to: data.to, reason: data.reason };
-    case 'leaderChanged': return { ...event, event: 'leader', leader: data.leader };
-    case 'commitAdvanced': return { ...event, event: 'commit', last: data.last };
-    case 'membershipChanged': return { ...event, event: 'members', ...data.configuration };
-    case 'snapshotTaken': return { ...event, event: 'snapshot', what: 'taken', last: data.last };
-    case 'snapshotInstalled': return { ...event, event: 'snapshot', what: 'installed', last: data.last };
-    case 'electionStarted': return election('started');
-    case 'electionWon': return election('won');
-    case 'electionLost': return election('lost');
-    case 'peerSilent': return { ...event, event: 'peer', peer: data.peer, what: 'silent' };
-    case 'peerHeard': return { ...event, event: 'peer', peer: data.peer, what: 'heard' };
-    case 'heartbeatUnanswered':
-      return { ...event, event: 'heartbeat', peer: data.follower, what: 'unanswered', silence: data.silence };
-    case 'heartbeatLate':
-      return { ...event, event: 'heartbeat', peer: data.leader, what: 'late', silence: data.silence };
-    case 'storageFull': return { ...event, event: 'storage', full: data.full };
-    default: return { ...event, event: name };
-  }
-}
-
-/** Parses a stream of server-sent events. */
-export class Stream {
-  rest = '';
-
-  take(text) {
-    const blocks = (this.rest + text).split('\n\n');
-    this.rest = blocks.pop();
-    return blocks.map(Stream.block).filter((block) => block.event && block.data);
-  }
-
-  static block(text) {
-    const block = {};
-    text.split('\n').forEach((line) => {
-      const [, field, value] = /^(\w+): ?(.*)$/.exec(line) ?? [];
-      if (field) {
-        block[field] = value;
-      }
-    });
-    return block;
-  }
-}
 
 /** Returns the number of answered client requests and their total time, from the metrics of a node. */
 export function requests(exposition) {
@@ -84,22 +47,9 @@ export function requests(exposition) {
   return found;
 }
 
-/**
- * Estimates how far the clock of a node is from ours. The event with the shortest time between its own time and its
- * arrival is the best estimate.
- */
-export class Clock {
-  offset = Infinity;
-
-  /** Returns when an event happened, by our clock. */
-  happened(time, now) {
-    const then = Date.parse(time);
-    this.offset = Math.min(this.offset, now - then);
-    return then + this.offset;
-  }
-}
-
 const described = ({ kind, command }) => (kind === 'command' ? command : `${kind} ${command}`.trim());
+
+const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
 
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -111,161 +61,109 @@ export class Live {
    */
   constructor(tape, nodes, told) {
     Object.assign(this, { tape, nodes, told, cluster: '', group: '', timeout: 1000, trouble: '' });
-    Object.assign(this, { remembers: false, refused: false, answered: Date.now(), formatLevel: 0 });
-    Object.assign(this, { hasLocks: true, locksSeen: '[]' });
-    this.direct = new Map();
-    this.places = new Map();
-    this.clocks = new Map();
-    this.read = new Map();
-    this.loads = new Map();
+    Object.assign(this, { refused: false, failed: false, answered: null, unansweredSince: null, source: '' });
+    Object.assign(this, { events: new Events(nodes), locksSeen: null, locksAt: 0, read: new Map(), loads: new Map() });
   }
 
   /**
    * @param isShown returns true while the overview can be seen, which alone shows logs, locks and rates
    */
   async start(isShown) {
-    await this.look();
+    await this.attempt(() => this.status());
     this.every(STATUS_MS, () => this.status());
     this.every(DIRECTORY_MS, () => this.look());
-    this.every(LOAD_MS, () => this.admissions());
+    this.every(SHARDS_MS, () => this.shards());
+    this.every(LOAD_MS, () => this.health());
     this.every(LOG_MS, () => isShown() && this.logs());
     this.every(LOAD_MS, () => (isShown() ? this.load() : this.loads.clear()));
     this.every(LOAD_MS, () => isShown() && this.locks());
-    this.every(LOAD_MS, () => isShown() && this.shards());
   }
 
-  /** Returns for how many seconds no node has reported the status; 0 if one does. */
-  silent() {
-    const seconds = Math.floor((Date.now() - this.answered) / 1000);
-    return seconds > 3 ? seconds : 0;
+  /**
+   * Returns how well the page knows the status. The nodes count as silent only while the page asks in vain: a browser
+   * lets a hidden tab ask only once a minute.
+   */
+  contact(now) {
+    const waited = now - (this.unansweredSince ?? now);
+    return {
+      refused: this.refused, hasToken: this.nodes.token !== '', silentMs: waited > SILENT_MS ? waited : 0,
+      isCurrent: this.answered !== null && !this.failed && now - this.answered <= CURRENT_MS,
+    };
+  }
+
+  async attempt(work) {
+    try {
+      await work();
+    } catch (failure) {
+      this.trouble = String(failure?.message ?? failure);
+    }
+    this.told();
   }
 
   async every(ms, work) {
     for (;;) {
-      try {
-        await work();
-      } catch (failure) {
-        this.trouble = String(failure?.message ?? failure);
-      }
-      this.told();
+      await this.attempt(work);
       await pause(ms);
     }
   }
 
   /** Reads the HTTP addresses of the members. */
   async look() {
-    const directory = await this.nodes.ask('/api/v1/directory').catch(() => null);
+    const { body: directory, address } = await this.nodes.answer('/api/v1/directory').catch(() => ({}));
     if (directory) {
-      Object.assign(this, {
-        cluster: directory.clusterId, group: directory.group, timeout: directory.electionTimeoutMax,
-      });
-      this.nodes.addresses = new Map(Object.entries(directory.http).filter(([, address]) => address));
-      if (!this.nodes.addresses.has(directory.node) || this.nodes.asking === this.nodes.home) {
-        this.nodes.addresses.set(directory.node, this.nodes.asking);
-      }
-      if (!this.remembers) {
-        this.remembers = true;
-        await this.remember();
-      }
-      this.listenToAll();
-    }
-  }
-
-  /** Reads the events that the nodes have stored before the page was opened, in the order of their clocks. */
-  async remember() {
-    const kept = await Promise.all([...this.nodes.addresses.values()].map(async (address) => {
-      try {
-        const { events } = JSON.parse(await this.nodes.text(address, '/api/v1/history', { timeout: 1000 }));
-        this.places.set(address, events.length ? events[events.length - 1].id : NEVER);
-        return events;
-      } catch {
-        return [];
-      }
-    }));
-    kept.flat()
-      .sort((one, other) => Date.parse(one.time) - Date.parse(other.time))
-      .forEach((data) => this.heard(data.event, data, Math.min(Date.parse(data.time), Date.now())));
-  }
-
-  heard(name, data, t) {
-    const known = this.tape.head.nodes.get(data.node);
-    const role = known && known.up !== false ? known.role : 'Unknown';
-    this.tape.push({ ...translated(name, data, role), t });
-  }
-
-  listenToAll() {
-    for (const address of new Set(this.nodes.addresses.values())) {
-      if (this.remembers && !this.direct.has(address)) {
-        this.direct.set(address, false);
-        this.listen(address);
+      const { clusterId: cluster, group, electionTimeoutMax: timeout, keyValues } = directory;
+      Object.assign(this, { cluster, group, timeout, keyValues });
+      this.nodes.addresses = new Map(Object.entries(directory.http).filter(([, known]) => known));
+      if (!this.nodes.addresses.has(directory.node) || address === this.nodes.home) {
+        this.nodes.addresses.set(directory.node, address);
       }
     }
   }
 
-  async listen(address) {
-    while ([...this.nodes.addresses.values()].includes(address)) {
-      await this.stream(address).catch(() => {});
-      if (this.direct.get(address)) {
-        this.status().catch(() => {}); // the node may have failed: ask the others at once
-      }
-      this.direct.set(address, false);
-      await pause(1000);
-    }
-    this.direct.delete(address);
-  }
-
-  async stream(address) {
-    // Without a place the stream begins with new events. Stored ones would look as if they happened now.
-    const place = this.places.get(address);
-    const path = `/api/v1/events${place ? `?lastEventId=${encodeURIComponent(place)}` : ''}`;
-    const answer = await this.nodes.send(address, path);
-    if (!answer.ok) {
-      return;
-    }
-    this.direct.set(address, true);
-    const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
-    // A node has only so many streams. One that has failed must end before the page opens the next.
-    await this.follow(address, reader).finally(() => reader.cancel().catch(() => {}));
-  }
-
-  async follow(address, reader) {
-    const stream = new Stream();
-    const clock = this.clocks.get(address) ?? new Clock();
-    this.clocks.set(address, clock);
-    for (let part = await reader.read(); !part.done; part = await reader.read()) {
-      for (const { id, event, data } of stream.take(part.value)) {
-        this.places.set(address, id);
-        if (event !== 'reset') {
-          const fields = JSON.parse(data);
-          this.heard(event, fields, clock.happened(fields.time, Date.now()));
-        }
-      }
-      this.told();
-    }
-  }
-
+  /**
+   * Reads the events, and then the status. The tape gets both at once, so that its newest picture is always that of one
+   * status: the newer events of some nodes beside the older state of others would show a cluster that never was.
+   */
   async status() {
+    const looked = this.nodes.addresses.size ? Promise.resolve() : this.look();
+    await Promise.race([looked.then(() => this.events.poll()), pause(this.answered ? EVENTS_MS : FIRST_EVENTS_MS)]);
+    const earlier = this.events.waiting.length;
     const asked = Date.now();
-    const timeout = this.silent() ? PATIENT_MS : TIMEOUT_MS;
-    const status = await this.nodes.ask('/api/v1/status', { timeout }).catch((failure) => {
-      this.refused = isDenied(failure);
+    const timeout = this.contact(asked).silentMs ? PATIENT_MS : TIMEOUT_MS;
+    this.unansweredSince ??= asked;
+    const { body, address } = await this.nodes.answer('/api/v1/status', { timeout, isProbe: true }).catch((failure) => {
+      Object.assign(this, { refused: isDenied(failure), failed: true });
+      this.unansweredSince = this.refused ? null : this.unansweredSince;
       throw failure;
     });
     const t = Date.now();
-    Object.assign(this, { formatLevel: status.formatLevel, trouble: '', refused: false, answered: t });
+    Object.assign(this, { trouble: '', refused: false, failed: false, answered: t, unansweredSince: null });
+    this.source = address;
+    this.events.take(earlier).forEach((data) => this.heard(data));
+    this.compare(body, t);
+    this.tape.push({ event: 'status', status: { ...body, keyValues: this.keyValues }, asked, t });
+    if (body.quorum !== 'ok') {
+      this.nodes.turnFrom(address); // a node that hears no majority may be cut off, and others may know more
+    }
+  }
+
+  heard(data) {
+    const known = this.tape.head.nodes.get(data.node);
+    const role = known && known.up !== false ? known.role : 'Unknown';
+    this.tape.push({ ...translated(data.event, data, role), t: data.t });
+  }
+
+  /** Records what has happened to the nodes since the last status. */
+  compare(status, t) {
     for (const node of status.nodes) {
-      const before = this.tape.head.nodes.get(node.id);
-      if (before && before.up !== null && before.up !== node.reachable) {
+      const before = this.tape.head.status?.nodes.find(({ id }) => id === node.id);
+      if (before && before.reachable !== node.reachable) {
         const reason = node.reachable ? 'answers again' : 'does not answer any more';
         this.tape.push({ event: 'gone', node: node.id, reason, t });
       }
-      if (before && node.reachable && node.last < before.durable) {
+      if (node.reachable && node.last < this.tape.head.nodes.get(node.id)?.durable) {
         this.dropped(node.id, node.last + 1, t);
       }
-    }
-    this.tape.push({ event: 'status', status, asked, t });
-    if (status.quorum !== 'ok') {
-      this.nodes.turn(); // a node that hears no majority may be cut off, and others may know more
     }
   }
 
@@ -301,40 +199,51 @@ export class Live {
     this.read.set(id, `${last} ${term}`);
   }
 
-  /** Reads from each node's health why other members refuse it, if they do. */
-  async admissions() {
+  /** Reads which checks of its health each node fails. */
+  async health() {
     await Promise.all([...this.nodes.addresses].map(async ([of, address]) => {
-      const health = await this.nodes.send(address, '/health', AbortSignal.timeout(TIMEOUT_MS))
+      const health = await this.nodes.send(address, '/health', AbortSignal.timeout(PATIENT_MS))
         .then((answer) => answer.json()).catch(() => null);
-      const refusal = health?.checks?.find(({ name, ok }) => name === 'admitted' && !ok)?.detail ?? null;
-      if (health && this.tape.head.server(of).refusal !== refusal) {
-        this.tape.push({ event: 'admission', of, refusal, t: Date.now() });
+      const failing = health?.checks?.filter(({ ok }) => !ok) ?? [];
+      const server = this.tape.head.nodes.get(of);
+      if (server && (!isSame(server.failing, failing) || (health?.checks && server.full))) {
+        this.tape.push({ event: 'health', of, failing, t: Date.now() });
       }
     }));
   }
 
-  /** Reads the first locks that are in use. */
+  /** Reads the first locks that are in use in any group. */
   async locks() {
-    if (!this.hasLocks || this.formatLevel < LEVEL_WITH_LOCKS || !this.tape.head.leader()) {
+    const { status } = this.tape.head;
+    if (!status || status.formatLevel < LEVEL_WITH_LOCKS) {
       return;
     }
-    try {
-      const { locks: list, next } = await this.nodes.ask(`/api/v1/locks?limit=${MOST_LOCKS}`);
-      const seen = JSON.stringify(list);
-      if (seen !== this.locksSeen) {
-        this.locksSeen = seen;
-        this.tape.push({ event: 'locks', locks: { list, more: next !== null }, t: Date.now() });
-      }
-    } catch (failure) {
-      this.hasLocks = failure.status !== 501; // a program may run nodes without them
+    const scopes = covered(LOCKS, '', status);
+    const pages = await Promise.all(scopes.map((scope) =>
+      this.nodes.ask(within(scope, `${LOCKS.path}?limit=${MOST_LOCKS}`))
+        .catch((failure) => (failure.status === 501 ? { locks: [] } : null)))); // a program may run nodes without them
+    const unread = scopes.filter((scope, i) => !pages[i]);
+    const known = this.tape.head.locks.list;
+    const all = scopes.flatMap((scope, i) =>
+      pages[i]?.locks.map((lock) => ({ ...lock, scope })) ?? known.filter((lock) => lock.scope === scope));
+    const more = all.length > MOST_LOCKS || pages.some((page) => page?.next);
+    const locks = { list: all.slice(0, MOST_LOCKS), more, unread };
+    this.locksAt = Date.now();
+    if (!isSame(locks, this.locksSeen)) {
+      this.locksSeen = locks;
+      this.tape.push({ event: 'locks', locks, t: this.locksAt });
     }
   }
 
-  /** Reads the sets, if the cluster has or had some. A node before 1.3.0 lists none. */
+  /** Reads the shards, if the cluster has or had some. A node before 1.3.0 lists no sets. */
   async shards() {
-    if (this.tape.head.status?.shards || this.tape.head.shards) {
-      const { sets, fullest } = await this.nodes.ask('/api/v1/shards');
-      this.tape.push({ event: 'shards', shards: sets?.length ? { sets, fullest } : null, t: Date.now() });
+    const { status, shards: before } = this.tape.head;
+    if (status?.shards || before) {
+      const { shards, sets, fullest } = await this.nodes.ask('/api/v1/shards');
+      const read = shards.map(({ group, leader, missing, alarms, obstacle }) =>
+        ({ group, leader, missing, alarms, obstacle }));
+      const all = isSame(read, before?.all) ? before.all : read; // the tape keeps an unchanged list once
+      this.tape.push({ event: 'shards', shards: sets?.length ? { all, sets, fullest } : null, t: Date.now() });
     }
   }
 
@@ -343,8 +252,7 @@ export class Live {
     let count = 0;
     let sum = 0;
     let span = 0;
-    const reached = [...this.direct].filter(([, open]) => open).map(([address]) => address);
-    await Promise.all(reached.map(async (address) => {
+    await Promise.all(this.events.reached().map(async (address) => {
       const now = { ...requests(await this.nodes.text(address, '/metrics')), t: performance.now() };
       const before = this.loads.get(address);
       this.loads.set(address, now);

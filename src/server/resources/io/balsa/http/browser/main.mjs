@@ -2,15 +2,17 @@
 
 import { byId, el, redraw, say } from './dom.mjs';
 import { Diagnosis, drawFindings, ofAlarms, raised } from './findings.mjs';
+import { headline } from './headline.mjs';
 import { ListView } from './list.mjs';
 import { Live } from './live.mjs';
 import { drawLocks } from './locks.mjs';
 import { Nodes, isDenied } from './nodes.mjs';
+import { STALE_MS, TRACE_TIMEOUT_MS } from './picture.mjs';
 import { drawRing } from './ring.mjs';
 import { Strips } from './strips.mjs';
 import { NodeTable } from './table.mjs';
 import { Tape } from './tape.mjs';
-import { duration, timeOfDay } from './text.mjs';
+import { timeOfDay } from './text.mjs';
 import { Timeline } from './timeline.mjs';
 import { NotATrace, readTraces } from './trace.mjs';
 import { drawUsage } from './usage.mjs';
@@ -18,7 +20,6 @@ import { Views } from './views.mjs';
 import { mood, number, sentence } from './words.mjs';
 
 const MAX_LIVE_EVENTS = 20000;
-const TRACE_TIMEOUT_MS = 1000;
 const REDRAW_MS = 100;
 
 /**
@@ -47,66 +48,61 @@ function soon() {
 
 const showsOverview = () => trace !== null || !views.place.subject;
 
-/** Draws the view. Lists and findings are read from here, so that a hidden view or tab asks for none. */
+/** Draws the view. Lists and findings are read from here, so that a hidden tab asks for none. */
 function draw() {
   due = false;
   drawn = performance.now();
   const overview = showsOverview();
+  const contact = live.contact(Date.now());
   byId('overview').hidden = !overview || (trace === null && live.refused);
   byId('list').hidden = overview;
   if (overview) {
     timeline.draw();
-    drawOverview(timeline.tape.at(timeline.index));
+    drawOverview(timeline.tape.at(timeline.index), contact);
   } else {
-    drawSummary(live.tape.head, true);
-    list.draw(views.place.subject.needsNoLeader ? '' : obstacle(live.tape.head), live.tape.head);
+    drawPresent(live.tape.head, contact);
+    list.draw(live.tape.head, contact);
   }
-  sources();
+  sources(contact);
 }
 
-/**
- * @param present whether the picture is the newest of a running cluster
- */
-function drawSummary(picture, present) {
-  const lost = present && (live.refused || live.silent() > 0);
-  const words = lost ? whyLost(picture) : picture.violation ? `Broken: ${picture.violation}` : sentence(picture);
-  const dated = present || trace ? words : `At ${timeOfDay(picture.now)}, not now: ${words}`;
-  redraw(byId('sentence'), dated.split(/(?<=\. )/), (part) => el('span', {}, part));
+function drawSummary({ words, mood: feeling, stale }, when = '') {
+  redraw(byId('sentence'), `${when}${words}`.split(/(?<=\. )/), (part) => el('span', {}, part));
   say(byId('spoken'), words.replace(COUNTED, 'some'));
-  document.body.dataset.mood = lost ? 'bad' : mood(picture);
-  byId('overview').toggleAttribute('data-stale', lost);
+  document.body.dataset.mood = feeling;
+  byId('overview').toggleAttribute('data-stale', stale);
 }
 
-function whyLost(picture) {
-  if (live.refused) {
-    return nodes.token
-      ? 'The cluster does not know this token. Enter another one, or none.'
-      : 'To see this cluster you need the role read. Enter a token, or use a certificate.';
+/** Draws the summary and the findings for the newest picture of a running cluster. */
+function drawPresent(picture, contact) {
+  if (contact.isCurrent) {
+    diagnosis.keepUp(picture, Date.now());
   }
-  return `No node has reported for ${duration(1000 * live.silent())}. Before that: ${sentence(picture)}`;
+  const shown = diagnosis.shown(picture, Date.now());
+  drawSummary(headline(picture, contact, shown));
+  drawFindings(shown);
 }
 
-/** Returns why keys, locks and sessions cannot be read; empty if they can, or if only a request would tell. */
-function obstacle(picture) {
-  const known = picture.status && !live.refused && !live.silent();
-  return known && !picture.leader() ? 'That needs a leader, and no node leads. The overview says what to do' : '';
+function drawPast(picture) {
+  const when = trace ? '' : `At ${timeOfDay(timeline.time())}, not now: `;
+  drawSummary({ words: sentence(picture), mood: mood(picture), stale: false }, when);
+  drawFindings(ofAlarms(raised(picture)));
 }
 
-function drawOverview(picture) {
+function drawOverview(picture, contact) {
   const present = timeline.following;
   const now = present ? Date.now() : picture.now;
-  drawSummary(picture, present);
-  if (present && picture.status && !live.refused) {
-    diagnosis.keepUp(picture, now);
+  if (present) {
+    drawPresent(picture, contact);
+  } else {
+    drawPast(picture);
   }
-  drawFindings(present ? diagnosis.shown(picture, now) : ofAlarms(raised(picture)));
   drawRing(byId('ring'), picture, now, trace ? TRACE_TIMEOUT_MS : live.timeout);
   byId('ring').setAttribute('aria-label', `The nodes on a ring. ${byId('sentence').textContent}`);
   table.draw(picture, now);
   strips.draw(picture);
   drawUsage(picture, present ? diagnosis.report?.versions : null);
-  drawLocks(picture.locks);
-  byId('locks').toggleAttribute('data-stale', !picture.leader());
+  drawLocks(picture.locks, !picture.leader() || (present && now - live.locksAt > STALE_MS));
   say(byId('rates'), rates(picture));
   say(byId('world'), picture.world ? `Last event around the nodes: ${picture.world}` : '');
 }
@@ -121,14 +117,14 @@ function rates(picture) {
   if (trace) {
     parts.push(`from append to commit: ${latency === null ? '–' : `${latency.toFixed(2)} ms`}`);
   } else {
-    const { load } = picture;
+    const load = picture.isCurrent(picture.load) ? picture.load : null;
     parts.push(`requests by HTTP: ${load ? `${number(load.rate)}/s` : '–'}`);
     parts.push(`answered in ${load?.mean ? `${load.mean.toFixed(1)} ms` : '–'} on average`);
   }
   return parts.join(' · ');
 }
 
-function sources() {
+function sources({ isCurrent }) {
   document.body.classList.toggle('trace', trace !== null);
   byId('close').hidden = trace === null;
   byId('bar').hidden = trace !== null;
@@ -137,9 +133,10 @@ function sources() {
     return;
   }
   say(byId('cluster'), live.cluster ? `${live.cluster} / ${live.group}` : '');
-  const open = [...live.direct].filter(([, heard]) => heard).map(([address]) => address);
-  say(byId('source'), `Live from ${nodes.asking}${open.length ? `; events from ${open.join(', ')}` : ''}`
-    + `${live.trouble ? `. ${live.trouble}` : ''}`);
+  const open = live.events.reached();
+  const last = live.answered ? `The last answer came from ${live.source} at ${timeOfDay(live.answered)}` : 'Connecting';
+  const source = isCurrent ? `Live from ${live.source}${open.length ? `; events from ${open.join(', ')}` : ''}` : last;
+  say(byId('source'), `${source}${live.trouble ? `. ${live.trouble}` : ''}`);
   byId('tokens').hidden = !live.refused && !nodes.token && !isDenied(list.listing?.failure);
   views.drawLinks(nodes, live.tape.head);
 }
@@ -153,6 +150,7 @@ function show(tape, following) {
 function problem(text) {
   say(byId('problem'), text);
   byId('problem').hidden = text === '';
+  byId('problem').scrollIntoView({ block: 'center' });
 }
 
 let reading = 0;
@@ -160,22 +158,23 @@ let reading = 0;
 async function open(files) {
   const turn = ++reading;
   const tape = new Tape();
+  const names = files.map((file) => file.name).join(', ');
   problem('');
   byId('progress').hidden = false;
   try {
-    const { headers, torn } = await readTraces([...files], (event) => tape.push(event), (bytes, all) => {
+    const { headers, torn } = await readTraces(files, (event) => tape.push(event), (bytes, all) => {
       byId('progress').value = all ? bytes / all : 0;
       if (turn !== reading) {
         throw new NotATrace('');
       }
     });
-    trace = `${[...files].map((file) => file.name).join(', ')}: ${number(tape.end)} events of ${about(headers)}`
+    trace = `${names}: ${number(tape.end)} events of ${about(headers)}`
       + `${torn ? `, ${number(torn)} torn lines skipped` : ''}`;
     say(byId('cluster'), `${headers[0].cluster} / ${headers[0].group}`);
     show(tape, false);
     timeline.go(tape.marks[0]?.index ?? tape.dropped);
   } catch (failure) {
-    problem(failure instanceof NotATrace ? failure.message : `The file could not be read: ${failure.message}`);
+    problem(failure instanceof NotATrace ? failure.message : `${names} could not be read: ${failure.message}`);
   } finally {
     byId('progress').hidden = turn === reading;
   }
@@ -195,7 +194,13 @@ function close() {
 
 function listen() {
   byId('open').addEventListener('click', () => byId('file').click());
-  byId('file').addEventListener('change', ({ target }) => target.files.length && open(target.files));
+  byId('file').addEventListener('change', ({ target }) => {
+    const files = [...target.files];
+    target.value = ''; // or choosing the same file again would be no change
+    if (files.length) {
+      open(files);
+    }
+  });
   byId('close').addEventListener('click', close);
   addEventListener('dragover', (event) => { event.preventDefault(); document.body.classList.add('drop'); });
   addEventListener('dragleave', () => document.body.classList.remove('drop'));
@@ -203,14 +208,13 @@ function listen() {
     event.preventDefault();
     document.body.classList.remove('drop');
     if (event.dataTransfer.files.length) {
-      open(event.dataTransfer.files);
+      open([...event.dataTransfer.files]);
     }
   });
   byId('tokens').addEventListener('submit', (event) => {
     event.preventDefault();
     nodes.token = byId('token').value.trim();
     views.arrive(); // drops what the last token was allowed to see
-    live.look();
   });
 }
 
@@ -218,4 +222,4 @@ listen();
 views.arrive();
 show(live.tape, true);
 live.start(() => trace === null && showsOverview() && !document.hidden);
-setInterval(() => timeline.following && soon(), 2 * REDRAW_MS);
+setInterval(() => trace === null && soon(), 2 * REDRAW_MS);

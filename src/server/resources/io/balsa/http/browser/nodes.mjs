@@ -20,6 +20,12 @@ export class Nodes {
 
   token = '';
 
+  /** The addresses that have not answered a probe, nor anything since. They are asked last. */
+  silent = new Set();
+
+  /** The address of each request under way, by its controller. */
+  attempts = new Map();
+
   /**
    * @param location of the page, with the protocol and the host of the node that has served it
    */
@@ -38,10 +44,21 @@ export class Nodes {
     return fetch(this.locate(address, path), { signal, headers, credentials: 'same-origin', cache: 'no-store' });
   }
 
-  /** Returns the body of an answer. If the node reports a problem, the failure has its `status` and `code`. */
-  async text(address, path, { timeout = TIMEOUT_MS, signal } = {}) {
+  /**
+   * Returns the body of an answer. If the node reports a problem, the failure has its `status` and `code`.
+   *
+   * @param options `isProbe` marks a request that a working node answers at once
+   */
+  async text(address, path, { timeout = TIMEOUT_MS, signal, isProbe } = {}) {
     const limit = AbortSignal.timeout(timeout);
-    const answer = await this.send(address, path, signal ? AbortSignal.any([signal, limit]) : limit);
+    const answer = await this.send(address, path, signal ? AbortSignal.any([signal, limit]) : limit)
+      .catch((failure) => {
+        if (isProbe) {
+          this.silent.add(address);
+        }
+        throw failure;
+      });
+    this.silent.delete(address);
     if (!answer.ok) {
       const { status } = answer;
       const { code, detail } = await answer.json().catch(() => ({}));
@@ -50,16 +67,25 @@ export class Nodes {
     return answer.text();
   }
 
-  /** Asks one node after the other until one answers. Fails with the first problem that a node has reported. */
   async ask(path, options) {
+    return (await this.answer(path, options)).body;
+  }
+
+  /**
+   * Asks one node after the other, and returns the first answer with its address. Fails with the first problem that a
+   * node has reported.
+   */
+  async answer(path, options = {}) {
     let problem = null;
-    for (const address of this.candidates()) {
+    const tried = [];
+    for (let [address] = this.candidates(); address; address = this.candidates().find((one) => !tried.includes(one))) {
+      tried.push(address);
       try {
-        const answer = JSON.parse(await this.text(address, path, options));
-        this.asking = address;
-        return answer;
+        const body = JSON.parse(await this.attempt(address, path, options));
+        this.asking = tried.length > 1 ? address : this.asking;
+        return { body, address };
       } catch (failure) {
-        if (FINAL.includes(failure.code) || options?.signal?.aborted) {
+        if (FINAL.includes(failure.code) || options.signal?.aborted) {
           throw failure;
         }
         problem ??= failure.status ? failure : null;
@@ -68,15 +94,29 @@ export class Nodes {
     throw problem ?? new Error('No node answers');
   }
 
-  candidates() {
+  /** An answer ends the attempts at silent nodes, so that a request with a long timeout goes on to the next node. */
+  async attempt(address, path, options) {
+    const control = new AbortController();
+    const signal = AbortSignal.any([control.signal, options.signal].filter(Boolean));
+    this.attempts.set(control, address);
+    const text = await this.text(address, path, { ...options, signal }).finally(() => this.attempts.delete(control));
+    this.attempts.forEach((at, other) => this.silent.has(at) && other.abort());
+    return text;
+  }
+
+  /** Returns all addresses, beginning with this one. */
+  from(address) {
     const all = [...new Set([this.home, ...this.addresses.values()])];
-    const first = Math.max(0, all.indexOf(this.asking));
+    const first = Math.max(0, all.indexOf(address));
     return all.slice(first).concat(all.slice(0, first));
   }
 
-  /** Asks another node first next time. */
-  turn() {
-    const others = this.candidates();
-    this.asking = others[1 % others.length];
+  candidates() {
+    return this.from(this.asking).sort((one, other) => this.silent.has(one) - this.silent.has(other));
+  }
+
+  /** Asks the node after this one first next time. */
+  turnFrom(address) {
+    this.asking = this.from(address)[1] ?? address;
   }
 }

@@ -1,8 +1,9 @@
 // The state of a cluster at one moment, and how each event changes it. Needs no browser, so Node.js can test it.
 //
 // Events have the names and the fields of trace.md, but `t` in milliseconds. A page that watches a live cluster adds
-// `status`, `log`, `locks`, `load` and `shards`, which are answers of nodes.
+// the answers of nodes, and the reader of traces adds `ended` where the trace of a node breaks off.
 
+import { ANSWERS } from './answers.mjs';
 import { cut, grown, termAt } from './log.mjs';
 
 const MESSAGES = 24;
@@ -12,16 +13,18 @@ const LATENCIES = 50;
 const OPEN_APPENDS = 200;
 const NO_LOCKS = { list: [], more: false };
 const RPC = /^(AppendEntries|RequestVote|PreVote|InstallSnapshot|ReadIndex|TimeoutNow)(Response)?$/;
-const ROLES = {
-  follower: 'Follower', 'pre-candidate': 'PreCandidate', candidate: 'Candidate', leader: 'Leader', starting: 'Starting',
-  stopped: 'Stopped',
-};
+
+/** The nodes of a trace show a sign of life within this time. It also covers the difference between their clocks. */
+export const TRACE_TIMEOUT_MS = 1000;
+
+/** The age from which an answer that the page asks for every second or two is stale. */
+export const STALE_MS = 6000;
 
 function newServer(id) {
   return {
     id, role: 'Unknown', term: 0, vote: null, leader: null, up: null, why: '',
     last: 0, durable: 0, commit: 0, applied: 0, snapshot: 0, log: [], heard: null, behindSince: null, full: false,
-    voter: true, state: null, told: false, answered: false, refusal: null, roleAt: -Infinity, silent: [],
+    voter: true, state: null, told: false, answered: false, failing: [], endedAt: null, silent: [],
     alarms: [], contact: null,
   };
 }
@@ -40,6 +43,7 @@ export class Picture {
   shards = null;
   locks = NO_LOCKS;
   status = null;
+  live = false;
 
   clone() {
     const copy = Object.assign(new Picture(), this);
@@ -69,6 +73,21 @@ export class Picture {
     return this.servers()
       .filter((server) => server.role === 'Leader' && server.up !== false)
       .sort((one, other) => other.term - one.term)[0] ?? null;
+  }
+
+  /** Returns true if a server acts as the leader although there is one of a newer term. */
+  isDeposed(server) {
+    return server.role === 'Leader' && server.up !== false && server !== this.leader();
+  }
+
+  /** Returns true for a moment of a live cluster before its first status, of which only some events are known. */
+  isPartial() {
+    return this.live && !this.status;
+  }
+
+  /** Returns true if a stored answer, such as `shards`, is there and not stale. */
+  isCurrent(answer) {
+    return Boolean(answer) && this.now - answer.t <= STALE_MS;
   }
 
   /**
@@ -126,18 +145,28 @@ export class Picture {
   apply(event) {
     this.now = Math.max(this.now, event.t);
     const server = event.node !== undefined && event.role !== undefined ? this.server(event.node) : null;
+    this.live ||= event.live === true;
     if (server) {
-      if (server.role !== event.role) {
-        server.roleAt = event.t;
-      }
-      Object.assign(server, { role: event.role, term: event.term, told: true });
-      server.up = event.role !== 'Stopped';
+      this.enter(server, event.role, event.term);
+      Object.assign(server, { told: true, up: event.role !== 'Stopped' });
     }
     const change = CHANGES[event.event];
     if (change) {
       change(this, server, event);
     }
     return this;
+  }
+
+  /**
+   * Sets the role of a server. A killed leader reports no end, so a newer leader makes the role of an older one unknown
+   * until that one acts again.
+   */
+  enter(server, role, term) {
+    if (role === 'Leader' && (server.role !== role || server.term !== term)) {
+      this.servers().filter((old) => old.role === 'Leader' && old.term < term)
+        .forEach((old) => { old.role = 'Unknown'; });
+    }
+    Object.assign(server, { role, term, endedAt: null });
   }
 
   sample(index) {
@@ -149,7 +178,7 @@ export class Picture {
   }
 
   down(id, why) {
-    Object.assign(this.server(id), { role: 'Stopped', up: false, why, heard: null });
+    Object.assign(this.server(id), { role: 'Stopped', up: false, why, heard: null, endedAt: null });
   }
 
   sent(from, to, message, received) {
@@ -166,7 +195,8 @@ export class Picture {
   hearsay(id, message) {
     const peer = this.server(id);
     const term = message.kind === 'PreVote' ? message.term - 1 : message.term;
-    if (peer.told || term === undefined || term < peer.term || message.kind === 'PreVoteResponse') {
+    const wasInFlight = peer.endedAt !== null && this.now < peer.endedAt + TRACE_TIMEOUT_MS;
+    if (peer.told || wasInFlight || term === undefined || term < peer.term || message.kind === 'PreVoteResponse') {
       return;
     }
     const role = {
@@ -174,17 +204,13 @@ export class Picture {
       PreVote: 'PreCandidate', AppendEntriesResponse: 'Follower', InstallSnapshotResponse: 'Follower',
       ReadIndex: 'Follower', ReadIndexResponse: 'Leader',
     }[message.kind];
-    Object.assign(peer, { term, up: true, role: role ?? (term > peer.term ? 'Follower' : peer.role) });
+    this.enter(peer, role ?? (term > peer.term || peer.up === false ? 'Follower' : peer.role), term);
+    peer.up = true;
     if (message.kind === 'AppendEntriesResponse' && message.match !== undefined) {
       Object.assign(peer, { durable: message.match, last: Math.max(peer.last, message.match) });
     }
     peer.commit = Math.max(peer.commit, message.commit ?? 0);
   }
-}
-
-/** Stores an answer that has the name of its event. */
-function keep(picture, unused, event) {
-  picture[event.event] = event[event.event];
 }
 
 const CHANGES = {
@@ -196,8 +222,9 @@ const CHANGES = {
     Object.assign(server, { commit: 0, applied: 0, leader: null, heard: null, silent: [] });
   },
 
-  role(picture, server, { to, reason, t }) {
-    Object.assign(server, { role: to, why: reason ?? '', up: true, roleAt: t });
+  role(picture, server, { from, to, term, reason }) {
+    picture.enter(server, to, term);
+    Object.assign(server, { why: reason ?? '', up: true }, from === 'Starting' && { silent: [], full: false });
     if (to !== 'Follower') {
       server.heard = null;
     }
@@ -321,6 +348,14 @@ const CHANGES = {
   failed: (picture, server, { node, reason }) => picture.down(node, reason),
   crashed: (picture, server, { node, how }) => picture.down(node, how),
 
+  /** The node may run on without a trace; its messages then show that. */
+  ended(picture, unused, { node, t }) {
+    if (picture.nodes.get(node)?.up) {
+      picture.down(node, '');
+      Object.assign(picture.server(node), { told: false, endedAt: t });
+    }
+  },
+
   fault(picture, server, { what }) {
     picture.world = what;
   },
@@ -329,66 +364,5 @@ const CHANGES = {
     picture.violation = what;
   },
 
-  /** Applies a status. What events have reported since `asked` is newer and stays. */
-  status(picture, unused, { status, asked, t }) {
-    picture.status = status;
-    const listed = new Set(status.nodes.map((node) => node.id));
-    [...picture.nodes.keys()].filter((id) => !listed.has(id)).forEach((id) => picture.nodes.delete(id));
-    const before = new Map(picture.servers().map(({ id, last, state }) => [id, state === null ? Infinity : last]));
-    status.nodes.forEach((node) => see(picture, picture.server(node.id), node, asked));
-    const leader = picture.leader();
-    picture.servers()
-      .filter((server) => leader && server !== leader && server.up && server.last > before.get(server.id))
-      .forEach((server) => picture.sent(leader.id, server.id, { kind: 'Entries' }, true));
-    picture.sample(Math.max(0, ...status.nodes.map((node) => node.commit ?? 0)));
-    for (const server of picture.nodes.values()) {
-      const behind = server.up !== false && picture.behind(server) > 0;
-      server.behindSince = behind ? server.behindSince ?? t : null;
-    }
-  },
-
-  /** Applies the newest entries of a server. Earlier entries stay if the new ones continue them. */
-  log(picture, server, { of, entries }) {
-    const one = picture.server(of);
-    if (entries.length === 0) {
-      one.log = [];
-      return;
-    }
-    const before = cut(one.log, entries[0].from);
-    const fits = before.length && before[before.length - 1].to === entries[0].from - 1;
-    one.log = entries.reduce(grown, fits ? before : []);
-  },
-
-  /** Applies the reason why other members refuse a node; null when none does. */
-  admission(picture, unused, { of, refusal }) {
-    picture.server(of).refusal = refusal;
-  },
-
-  load: keep,
-  shards: keep,
-  locks: keep,
+  ...ANSWERS,
 };
-
-function see(picture, server, node, asked) {
-  server.voter = node.voter;
-  server.state = node.state;
-  server.alarms = node.alarms ?? [];
-  if (!node.reachable) {
-    if (server.roleAt < asked) {
-      Object.assign(server, { role: 'Unknown', up: false, heard: null });
-    }
-    return;
-  }
-  Object.assign(server, { up: true, answered: true });
-  if (server.roleAt < asked && node.term >= server.term) {
-    Object.assign(server, { role: ROLES[node.role] ?? 'Unknown', term: node.term, vote: node.votedFor });
-  }
-  if (node.last < server.last) {
-    server.log = cut(server.log, node.last + 1);
-  }
-  Object.assign(server, {
-    last: node.last, durable: node.durable, commit: node.commit, applied: node.applied, snapshot: node.snapshotIndex,
-    contact: node.leaderContact ?? null,
-    heard: node.leaderContact === null || node.leaderContact === undefined ? null : asked - node.leaderContact,
-  });
-}

@@ -8,7 +8,7 @@ const age = (lagMs) => (lagMs < 1000 ? 'unknown' : `at least ${duration(lagMs)}`
 
 export const READERS = {
   name: 'readers', path: '/api/v1/readers', role: 'read', polls: true, hasPrefix: false, field: 'readers',
-  id: ({ name }) => name, coversSets: true, isWhole: true,
+  id: ({ name }) => name, coversSets: true, isWhole: true, ofKeyValues: false,
   note: () => 'The readers of the state machines in raft.machines are not listed here.',
   columns: [
     { title: 'reader', of: ({ name }) => name },

@@ -1,7 +1,7 @@
 // Draws the nodes on a ring, the links between them, and messages on their way.
 
 import { svg } from './dom.mjs';
-import { letter, number, role } from './words.mjs';
+import { letter, number, role, tint } from './words.mjs';
 
 const SIZE = 440;
 const CENTRE = SIZE / 2;
@@ -116,13 +116,13 @@ function shape(server, { x, y }, silence, timeout) {
       svg('circle', { cx: x, cy: y, r: NODE, class: 'disc' })];
 }
 
-function node(server, place, silence, timeout) {
+function node(server, place, silence, timeout, colour) {
   const { x, y } = place;
   const above = y < CENTRE - RADIUS / 2;
   const down = server.up === false;
   const vote = down ? role(server) : server.vote ? `voted ${short(server.vote)}` : 'no vote';
   const label = (dy, classes, text) => svg('text', { x, y: y + dy, class: classes }, text);
-  return svg('g', { class: `node ${server.role}${down ? ' down' : ''}` },
+  return svg('g', { class: `node ${colour}${down ? ' down' : ''}` },
     svg('title', {}, `${server.id}: ${role(server)}${server.why ? `, ${server.why}` : ''}`),
     ...shape(server, place, silence, timeout),
     label(down ? 18 : 3, 'letter', letter(server)),
@@ -144,7 +144,8 @@ export function drawRing(element, picture, now, timeout) {
   const leader = picture.leader();
   const drawn = svg('g', {},
     ...links(servers, at, leader),
-    ...servers.map((server) => node(server, at.get(server.id), picture.silence(server, now), timeout)),
+    ...servers.map((server) =>
+      node(server, at.get(server.id), picture.silence(server, now), timeout, tint(picture, server))),
     ...arrows(picture, at));
   const lowest = Math.max(0, ...[...at.values()].map(({ y }) => y));
   element.setAttribute('viewBox', `0 -14 ${SIZE} ${Math.round(lowest) + ARC + 56}`);

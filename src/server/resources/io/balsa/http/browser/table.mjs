@@ -1,7 +1,7 @@
 // The table of nodes: shows the same as the ring, in figures.
 
 import { drawTitles, el, say } from './dom.mjs';
-import { isBehind, letter, number, role as roleOf } from './words.mjs';
+import { isBehind, letter, number, role as roleOf, tint } from './words.mjs';
 
 const INDEXES = ['last', 'durable', 'commit', 'applied'];
 const COLUMNS = ['role', 'behind', 'heard', 'term', 'vote', ...INDEXES];
@@ -42,14 +42,14 @@ export class NodeTable {
   fill({ element, cells, badge, role }, server, picture, now) {
     const down = server.up === false;
     const behind = picture.behind(server);
-    element.className = `${server.role}${down ? ' down' : ''}${isBehind(picture, server) ? ' trails' : ''}`;
+    element.className = `${tint(picture, server)}${down ? ' down' : ''}${isBehind(picture, server) ? ' trails' : ''}`;
     say(badge, letter(server));
-    badge.className = `badge ${down ? 'Stopped' : server.role}`;
-    say(role, roleOf(server));
+    badge.className = `badge ${down ? 'Stopped' : tint(picture, server)}`;
+    say(role, picture.isDeposed(server) ? 'old leader' : roleOf(server));
     const known = picture.isKnown(server) && !(down && picture.status); // a live node may have gone on unseen
     say(cells.vote, known ? server.vote ?? '–' : '–');
     ['term', ...INDEXES].forEach((name) => say(cells[name], known ? number(server[name]) : '–'));
-    say(cells.behind, known ? number(behind) : '–');
+    say(cells.behind, known && !picture.isPartial() ? number(behind) : '–');
     say(cells.heard, down ? '–' : heard(server, picture.silence(server, now)));
   }
 }

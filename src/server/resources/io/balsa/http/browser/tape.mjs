@@ -26,12 +26,12 @@ export class Tape {
   }
 
   push(event) {
-    event.t = Math.max(event.t, this.head.now);
     const mark = remark(event, this.head);
+    event.t = Math.max(event.t, this.head.now);
     this.head.apply(event);
     this.events.push(event);
     if (mark) {
-      this.marks.push({ ...mark, t: event.t, index: this.end });
+      this.marks.push({ ...mark, index: this.end });
     }
     if (this.events.length % this.every === 0) {
       this.frames.push(this.head.clone());

@@ -1,6 +1,7 @@
 // The quota, the versions and the sets of a running cluster.
 
 import { byId, drawTable, el, redraw, say } from './dom.mjs';
+import { setOf } from './scopes.mjs';
 import { size } from './text.mjs';
 import { number } from './words.mjs';
 
@@ -57,14 +58,19 @@ function drawQuota({ name, part, text }) {
   return el('div', {}, el('dt', {}, name), el('dd', {}, text, part === null ? null : el('meter', meter)));
 }
 
-export function ofSet({ name, shards, leaderless, leaders, usedBytes, versions: all, writesPerSecond: rate }) {
+export function ofSet({ name, shards, leaderless, leaders, usedBytes, versions: all, writesPerSecond: rate }, each) {
+  const alarmed = each.filter(({ group, alarms }) => setOf(group) === name && alarms.length).length;
+  const troubles = [leaderless && `${leaderless} without a leader`, alarmed && `${alarmed} with an alarm`];
   const led = Object.entries(leaders).map(([node, count]) => `${node}: ${count}`);
-  return [name, number(shards), [...(leaderless ? [`${leaderless} without a leader`] : []), ...led].join(', '),
+  return [name, number(shards), [...troubles.filter(Boolean), ...led].join(', '),
     stored(usedBytes, leaderless), all.join(', ') || '–', rate === null ? '–' : number(rate)];
 }
 
 /** A picture has no status in a trace, and before the first answer. */
-export function drawUsage({ status, shards }, programs) {
+export function drawUsage(picture, programs) {
+  const { status, shards } = picture;
+  const isOld = shards !== null && !picture.isCurrent(shards);
+  ['sets', 'quota'].forEach((id) => byId(id).toggleAttribute('data-stale', isOld));
   byId('sets').hidden = !shards;
   byId('quota').hidden = !status;
   byId('versions').hidden = !status;
@@ -72,7 +78,7 @@ export function drawUsage({ status, shards }, programs) {
     redraw(byId('quotas'), quotas(status, shards), drawQuota);
     drawTable(byId('programs'), ['node', 'Balsa', 'format level', 'machines'], versions(status, programs));
     drawTable(byId('set-rows'), ['set', 'shards', 'leaders', 'size', 'version', 'writes/s'],
-      shards?.sets.map(ofSet) ?? []);
+      shards?.sets.map((set) => ofSet(set, shards.all)) ?? []);
     say(byId('level'), `The cluster writes format level ${status.formatLevel ?? 1}.`);
   }
 }

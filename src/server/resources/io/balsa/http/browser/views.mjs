@@ -12,17 +12,24 @@ import { SHARDS } from './shards.mjs';
 
 const TYPING_MS = 250;
 
-/** Returns the subject that an address lists, which the overview lacks, the prefix, and the scope if it has one. */
+/**
+ * Returns the subject that an address lists, which the overview lacks, and the prefix. It adds the scope, the number of
+ * the page and the lock if the address has them.
+ */
 export function place(hash) {
   const [, name, query] = /^#\/(\w+)(?:\?(.*))?$/.exec(hash) ?? [];
   const subject = [KEYS, LOCKS, SESSIONS, READERS, SHARDS].find((one) => one.name === name);
-  const parameters = new URLSearchParams(query);
-  const scope = isScope(parameters.get('in')) && !subject?.coversCluster ? { scope: parameters.get('in') } : {};
-  return { subject, prefix: subject?.hasPrefix ? parameters.get('prefix') ?? '' : '', ...scope };
+  const { prefix = '', in: scope, page, lock } = Object.fromEntries(new URLSearchParams(query));
+  return {
+    subject, prefix: subject?.hasPrefix ? prefix : '', ...(isScope(scope) && !subject?.coversCluster && { scope }),
+    ...(/^[1-9]\d*$/.test(page) && { page: Number(page) }), ...(lock && subject === SESSIONS && { lock }),
+  };
 }
 
-export function hashOf({ subject, prefix, scope }) {
-  return subject ? withQuery(`#/${subject.name}`, { prefix, in: scope }).replaceAll('%2F', '/') : '#/';
+/** Leaves out a search, which may be the id of a session. */
+export function hashOf({ subject, prefix, scope, page, lock }) {
+  const part = prefix && !subject?.hasPrefix ? { in: scope } : { prefix, in: scope, lock, page: page > 1 && page };
+  return subject ? withQuery(`#/${subject.name}`, part).replaceAll('%2F', '/') : '#/';
 }
 
 export class Views {
@@ -50,25 +57,37 @@ export class Views {
   }
 
   search() {
-    this.show({ ...this.place, prefix: byId('prefix').value });
+    const prefix = byId('prefix').value;
+    this.show({ ...this.place, prefix, page: 1, lock: prefix ? '' : this.place.lock });
     history.replaceState(null, '', hashOf(this.place));
   }
 
   show(next) {
     clearTimeout(this.typing);
     this.place = next;
-    this.list.open(next.subject, next.prefix, next.scope);
+    this.list.open(next);
     document.title = next.subject ? `Balsa: ${next.subject.name}` : 'Balsa';
     byId('views').querySelectorAll('a').forEach((link) =>
       link.setAttribute('aria-current', place(link.hash).subject === next.subject ? 'page' : 'false'));
     this.told();
   }
 
-  /** Draws links to this view on the other nodes, and the one to the shards. */
+  /** Keeps the number of the page in the address. */
+  notePage() {
+    const page = this.list.listing?.number() ?? 1;
+    if (page !== (this.place.page ?? 1)) {
+      this.place = { ...this.place, page };
+      history.replaceState(null, '', hashOf(this.place));
+    }
+  }
+
+  /** Draws links to this view on the other nodes, and those to the views that not every cluster has. */
   drawLinks(nodes, picture) {
+    this.notePage();
     const path = `/${hashOf(this.place)}`;
     const others = [...nodes.addresses].filter(([id, address]) => address !== nodes.home && picture.nodes.has(id))
       .map(([id, address]) => [id, nodes.locate(address, path), picture.nodes.get(id).up === false]);
+    byId('to-keys').hidden = picture.status?.keyValues?.length === 0;
     byId('to-shards').hidden = !picture.status?.shards;
     byId('to-readers').hidden = !picture.status?.shards;
     byId('others').hidden = others.length === 0;

@@ -5,6 +5,8 @@ import { termAt } from './log.mjs';
 const BEHIND_ENTRIES = 100;
 const BEHIND_ENTRIES_IN_TRACE = 10;
 const BEHIND_MS = 2000;
+const NAMED_SHARDS = 3;
+const MOODS = ['good', 'unknown', 'uneasy', 'bad'];
 
 const LETTERS = { Leader: 'L', Follower: 'F', PreCandidate: 'P', Candidate: 'C', Starting: 'S' };
 
@@ -12,10 +14,13 @@ export const letter = (server) => (server.up === false ? '×' : LETTERS[server.r
 
 export function role(server) {
   if (server.up === false) {
-    return server.state === null ? 'down' : 'does not answer';
+    return server.state !== null ? 'does not answer' : server.endedAt === null ? 'down' : 'trace has ended';
   }
   return server.role.replace(/(.)([A-Z])/g, '$1-$2').toLowerCase();
 }
+
+/** Returns the class that gives a server its colour. */
+export const tint = (picture, server) => (picture.isDeposed(server) ? 'Deposed' : server.role);
 
 export const KINDS = {
   election: 'elections', truncation: 'truncations', snapshot: 'snapshots', membership: 'configuration changes',
@@ -25,13 +30,13 @@ export const KINDS = {
 export const number = (value) => Math.round(value).toLocaleString('en-US');
 
 const entries = (count) => (count === 1 ? '1 entry' : `${number(count)} entries`);
-const list = (names) =>
+export const list = (names) =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;
 const range = (from, to) => (from >= to ? `entry ${number(to)}` : `entries ${number(from)} to ${number(to)}`);
 
 export function isBehind(picture, server) {
   const behind = picture.behind(server);
-  if (server.up === false || behind === 0) {
+  if (server.up === false || behind === 0 || picture.isPartial()) {
     return false;
   }
   const lasting = server.behindSince !== null && picture.now - server.behindSince >= BEHIND_MS;
@@ -57,50 +62,112 @@ function noLeader(picture) {
       Math.max(0, newest - 1)}.`;
 }
 
-/** The summary at the top of the page: the leader, and every node with a problem. */
-export function sentence(picture) {
-  const servers = picture.servers();
-  if (servers.length === 0) {
-    return 'Nothing is known yet.';
-  }
-  const leader = picture.leader();
-  const said = [leader ? `${leader.id} leads in term ${leader.term}.` : noLeader(picture)];
-  servers
-    .filter((server) => server.role === 'Leader' && server.up !== false && server !== leader)
-    .forEach((old) => said.push(`${old.id} still acts as the leader of term ${old.term}.`));
-  const down = servers.filter((server) => server.up === false).map((server) => server.id);
-  if (down.length) {
-    const live = servers.some((server) => server.state !== null);
-    const gone = live ? ['does not answer', 'do not answer'] : ['is down', 'are down'];
-    said.push(`${list(down)} ${gone[down.length === 1 ? 0 : 1]}.`);
-  }
-  const behind = servers.filter((server) => isBehind(picture, server));
-  behind.forEach((server) => said.push(`${server.id} is ${entries(picture.behind(server))} behind.`));
-  servers.filter((server) => server.refusal).forEach((server) => said.push(`${server.refusal}.`));
-  const full = servers.filter((server) => server.full).map((server) => server.id);
-  if (full.length) {
-    said.push(`The disk of ${list(full)} is full.`);
-  }
-  const alarms = [...new Set(servers.flatMap((server) => server.alarms.map(({ name }) => name)))];
-  if (alarms.length) {
-    said.push(`${alarms.length === 1 ? 'Alarm' : 'Alarms'}: ${list(alarms)}.`);
-  }
-  const known = servers.every((server) => !server.refusal && (server.told || server.state !== null));
-  if (leader && down.length + behind.length + full.length + alarms.length === 0 && servers.length > 1 && known) {
-    said.push(`All ${servers.length} nodes keep up.`);
-  }
-  return said.join(' ');
+/** Returns one statement about all of these names, or none without names. `%` stands for the names. */
+function about(names, feeling, ofOne, ofMany = ofOne) {
+  return names.length ? [[feeling, (names.length === 1 ? ofOne : ofMany).replace('%', () => list(names))]] : [];
 }
 
-/** Returns good, uneasy or bad, for the bar beside the summary. */
-export function mood(picture) {
-  const servers = picture.servers();
-  if (picture.violation || !picture.leader() || servers.some(({ alarms }) => alarms.some(({ critical }) => critical))) {
-    return 'bad';
+function ofLeader(picture) {
+  const leader = picture.leader();
+  if (!leader) {
+    return picture.isPartial() ? ['unknown', 'No leader is known.'] : ['bad', noLeader(picture)];
   }
-  const troubled = (server) =>
-    server.up === false || server.full || server.refusal || server.alarms.length > 0 || isBehind(picture, server);
-  return servers.some(troubled) ? 'uneasy' : 'good';
+  const { quorum, term } = picture.status ?? {};
+  return quorum === 'lost' && term === leader.term
+    ? ['bad', `${leader.id} leads in term ${leader.term}, but hears no majority.`]
+    : [picture.isPartial() ? 'unknown' : 'good', `${leader.id} leads in term ${leader.term}.`];
+}
+
+/** Returns true if a server and the leader do not hear each other. */
+function isCutOff(picture, { id, state }) {
+  return picture.status ? ['quiet', 'deaf'].includes(state) : picture.leader()?.silent.includes(id);
+}
+
+function ofNodes(picture) {
+  const servers = picture.servers();
+  const up = servers.filter((server) => server.up !== false);
+  const ids = (some, test) => some.filter(test).map(({ id }) => id);
+  const gone = picture.status ? ['% does not answer.', '% do not answer.'] : ['% is down.', '% are down.'];
+  const stands = (server) => picture.leader() && server.told && /Candidate/.test(server.role);
+  const alarms = servers.flatMap((server) => server.alarms);
+  return [
+    ...up.filter((server) => picture.isDeposed(server))
+      .map((old) => ['uneasy', `${old.id} still acts as the leader of term ${old.term}.`]),
+    ...about(ids(servers, (server) => server.up === false && server.endedAt === null), 'uneasy', ...gone),
+    ...about(ids(servers, ({ endedAt }) => endedAt !== null), 'uneasy', 'The trace of % has ended.'),
+    ...about(ids(up, (server) => server.told && server.role === 'Unknown'), 'unknown', 'The role of % is unknown.'),
+    ...about(ids(up, (server) => isCutOff(picture, server) || stands(server)), 'uneasy',
+      '% is out of touch with the leader.', '% are out of touch with the leader.'),
+    ...about(ids(up, ({ state }) => state === 'set-back'), 'uneasy', 'The disk of % was set back.'),
+    ...up.filter((server) => isBehind(picture, server))
+      .map((server) => ['uneasy', `${server.id} is ${entries(picture.behind(server))} behind.`]),
+    ...servers.flatMap(({ failing }) => failing.filter(({ name }) => name === 'admitted'))
+      .map(({ detail }) => ['uneasy', `${detail}.`]),
+    ...about(ids(servers, ({ full }) => full), 'uneasy', 'The disk of % is full.'),
+    ...about([...new Set(alarms.map(({ name }) => name))], alarms.some(({ critical }) => critical) ? 'bad' : 'uneasy',
+      'Alarm: %.', 'Alarms: %.'),
+  ];
+}
+
+/** Returns a shard without its leader if that does not answer: its last report outlives it for a while. */
+export function asSeen(shard, members) {
+  return members.some(({ id, reachable }) => id === shard.leader && !reachable) ? { ...shard, leader: null } : shard;
+}
+
+/** Returns the problems of the shards, each with its mood. The alarms that a shard reports are all critical. */
+export function ofShards(picture) {
+  if (!picture.status?.shards) {
+    return [];
+  }
+  if (!picture.isCurrent(picture.shards)) {
+    return [['unknown', 'The state of the shards is unknown.']];
+  }
+  const all = picture.shards.all.map((shard) => asSeen(shard, picture.status.nodes));
+  const led = all.filter(({ leader }) => leader);
+  const say = (shards, feeling, ofOne, ofMany) => (shards.length > NAMED_SHARDS
+    ? [[feeling, `${shards.length} shards ${ofMany}.`]]
+    : about(shards.map(({ group }) => group), feeling, `% ${ofOne}.`, `% ${ofMany}.`));
+  return [
+    ...say(all.filter(({ leader }) => !leader), 'bad', 'has no leader', 'have no leader'),
+    ...[...new Set(all.flatMap(({ alarms }) => alarms))].flatMap((name) => say(
+      all.filter(({ alarms }) => alarms.includes(name)), 'bad', `has the alarm ${name}`, `have the alarm ${name}`)),
+    ...say(led.filter(({ missing }) => missing.length), 'uneasy', 'lacks a replica', 'lack a replica'),
+    ...say(led.filter(({ obstacle }) => obstacle), 'uneasy', 'cannot move', 'cannot move'),
+  ];
+}
+
+const rank = (statements) => Math.max(0, ...statements.map(([feeling]) => MOODS.indexOf(feeling)));
+
+/** Returns the worst check that fails on a node. The check `cluster` fails when writes are refused. */
+function ofHealth(picture) {
+  const all = picture.servers().filter(({ up }) => up).flatMap(({ id, failing }) => failing.map(({ name, detail }) =>
+    [name === 'cluster' ? 'bad' : 'uneasy', `${id} is not healthy: ${detail}.`]));
+  return all.filter((one) => rank([one]) === rank(all)).slice(0, 1);
+}
+
+/** Returns the sentences of the summary, each with its mood, so that the words and the colour cannot disagree. */
+function statements(picture) {
+  const servers = picture.servers();
+  if (servers.length === 0) {
+    return [['unknown', 'Nothing is known yet.']];
+  }
+  const said = [ofLeader(picture), ...ofNodes(picture), ...ofShards(picture)];
+  const health = ofHealth(picture);
+  if (rank(health) > rank(said)) {
+    return [...said, ...health];
+  }
+  const isWell = rank(said) === 0 && servers.length > 1 && servers.every(({ told, state }) => told || state !== null);
+  return isWell ? [...said, ['good', `All ${servers.length} nodes keep up.`]] : said;
+}
+
+/** The summary at the top of the page: the leader, and every node and shard with a problem. */
+export function sentence(picture) {
+  return picture.violation ? `Broken: ${picture.violation}` : statements(picture).map(([, text]) => text).join(' ');
+}
+
+/** Returns good, unknown, uneasy or bad, for the bar beside the summary. */
+export function mood(picture) {
+  return picture.violation ? 'bad' : MOODS[rank(statements(picture))];
 }
 
 const REMARKS = {
@@ -164,6 +231,7 @@ const REMARKS = {
   stopped: ({ node }) => ['life', `${node} was stopped in order`],
   failed: ({ node, reason }) => ['life', `${node} has failed: ${reason}`],
   crashed: ({ node, how }) => ['life', `${node} ends: ${how}`],
+  ended: ({ node }) => ['life', `the trace of ${node} ends without a stop: it was killed, or is not recorded`],
   gone: ({ node, reason }) => ['life', `${node} ${reason}`],
   fault: ({ what }) => ['fault', what],
   storage: ({ node, full }) => ['fault', `${node} ${full ? 'has no room on its disk' : 'has room on its disk again'}`],

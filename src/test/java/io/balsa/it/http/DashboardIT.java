@@ -149,6 +149,44 @@ final class DashboardIT {
         Waiting.await("it is read again", () -> browser.text("rows").contains("kept"));
     }
 
+    @Test
+    @Tag("platform")
+    void beforeALateFirstAnswerThePageIsNeutral() throws Exception {
+        String slow = """
+                const send = fetch, late = new Promise(go => setTimeout(go, 1200));
+                window.fetch = (...all) => /status|history/.test(all[0]) ? late.then(() => send(...all)) : send(...all);
+                window.shown = new Set();
+                new MutationObserver(() => shown.add(document.body?.dataset.mood + ' ' + document.body?.innerText))
+                    .observe(document, {subtree: true, childList: true, attributes: true});
+                """;
+        put(nodes.awaitLeader(), "early", "v");
+        for (String[] view : new String[][] {{"", "sentence", "nodes keep up"}, {"#/keys", "rows", "early"}}) {
+            browser.go("about:blank");
+            browser.goAfter(slow, page(1) + view[0]);
+            browser.await(view[1], view[2]);
+
+            assertThat(browser.run("return [...shown].join('\\n')").toString())
+                    .contains("unknown ", "Waiting for an answer.")
+                    .doesNotContain("No node leads", "entries behind", "There are no keys");
+        }
+    }
+
+    /** A browser has six connections to a node for all its tabs. */
+    @Test
+    @Tag("platform")
+    void eightTabsAllShowTheCluster() throws Exception {
+        try {
+            for (int tab = 0; tab < 8; tab++) {
+                browser.newTab();
+                browser.go(page(1));
+                browser.await("source", "Live from ", "127.0.0.1:" + nodes.port(1));
+            }
+            assertThat(nodes.eventStreams(1)).isZero();
+        } finally {
+            browser.closeNewTabs();
+        }
+    }
+
     private static String leads() throws Exception {
         return "node-" + nodes.awaitLeader() + " leads in term ";
     }
@@ -279,7 +317,12 @@ final class DashboardIT {
         Waiting.await("another moment", () -> !browser.text("moment").equals(before));
         assertThat(browser.text("reason")).containsPattern("S\\d (stands|leads|did not win)");
         browser.click("close");
-        awaitSentence(" leads in term ");
+        browser.await("source", "Live from ");
+        assertThat(browser.element("file").getDomProperty("value"))
+                .as("choosing the same file again is a change")
+                .isEmpty();
+        browser.element("file").sendKeys(trace.toString());
+        browser.await("source", "seed.jsonl: ");
         assertThat(browser.complaints()).isEmpty();
     }
 
@@ -305,8 +348,15 @@ final class DashboardIT {
     void aTraceIsDroppedAndWhatIsNoneIsRefused() throws Exception {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");
+        browser.run("scrollTo(0, document.body.scrollHeight)");
         drop("poem.txt", "no trace\nat all\n");
-        Waiting.await("it is refused", () -> browser.text("problem").contains("This is no trace"));
+        browser.await("problem", "poem.txt is not a trace");
+        assertThat(browser.run("const box = document.getElementById('problem').getBoundingClientRect();"
+                        + "return box.top >= 0 && box.bottom <= innerHeight"))
+                .as("the error is on the screen")
+                .isEqualTo(true);
+        drop("cut.jsonl", "{\"balsa-trace\":1}\n{\"t\":1,\"event\":\"commit\"}\n");
+        browser.await("problem", "cut.jsonl, line 2: the event commit is incomplete");
         String trace = Files.readString(Path.of("src/site/markdown/trace.md"));
         drop("trace.jsonl", trace.substring(trace.indexOf("{\"balsa-trace\"", trace.indexOf("## Some lines"))));
         Waiting.await("it is open", () -> browser.text("source").startsWith("trace.jsonl: "));
@@ -340,10 +390,7 @@ final class DashboardIT {
     }
 
     private void awaitSentence(String... parts) throws Exception {
-        Waiting.await("the page says " + List.of(parts), () -> {
-            String sentence = browser.text("sentence");
-            return List.of(parts).stream().allMatch(sentence::contains);
-        });
+        browser.await("sentence", parts);
     }
 
     private static String page(int node) {

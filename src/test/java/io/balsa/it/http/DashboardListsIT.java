@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -54,10 +55,7 @@ final class DashboardListsIT {
                 .json()
                 .path("knowsExpiries")
                 .asBoolean());
-        session = nodes.post(1, "/api/v1/sessions?ttl=10m", "", AS_ADMIN)
-                .json()
-                .get("session")
-                .asText();
+        session = openSession();
         put("kv/" + encoded("odd/" + EVIL) + "?ttl=session", EVIL, "Idempotency-Key", session + ":1");
         put("locks/" + encoded("<b>" + "wide".repeat(40)), EVIL, "Idempotency-Key", session + ":2");
     }
@@ -82,10 +80,13 @@ final class DashboardListsIT {
 
         browser.click("next");
         await("rows", "many/150v in ");
+        assertThat(browser.run("return location.hash")).isEqualTo("#/keys?prefix=many/&page=2");
+        open("#/keys?prefix=many/&page=2", READER);
+        await("found", "Page 2: 1 key.");
         browser.element("prefix").sendKeys("12", Keys.ENTER);
         await("found", "Page 1: 10 keys.");
         assertThat(browser.run("return location.hash")).isEqualTo("#/keys?prefix=many/12");
-        assertThat(browser.run(REQUESTS).toString()).doesNotContain("/log?", "/locks?", "/diagnosis", READER);
+        assertThat(browser.run(REQUESTS).toString()).doesNotContain("/log?", "/locks?", READER);
     }
 
     @Test
@@ -129,6 +130,66 @@ final class DashboardListsIT {
         await("sentence", "The cluster does not know this token.");
     }
 
+    @Test
+    void aLockLeadsToItsSessionWhoseHoldingsOpen() throws Exception {
+        String holder = openSession();
+        for (int number = 10; number < 24; number++) {
+            put("locks/job-" + number, "host-7", "Idempotency-Key", holder + ":" + number);
+        }
+        open("#/locks?prefix=job-23", ADMIN);
+        await("rows", "job-23");
+        browser.run("document.querySelector('#rows a').click()");
+        await("rows", holder);
+        assertThat(browser.text("rows")).doesNotContain(session);
+
+        browser.element("prefix").sendKeys(holder, Keys.ENTER);
+        await("rows", "and 4 more");
+        assertThat(browser.text("rows")).doesNotContain(session);
+        assertThat(browser.run("return location.href").toString()).doesNotContain(holder);
+        browser.run("document.querySelector('#rows button').click()");
+        await(
+                "rows",
+                IntStream.range(10, 24).mapToObj(number -> "job-" + number).toArray(String[]::new));
+        browser.picture("session");
+    }
+
+    @Test
+    void aLongListOfHoldersOpens() throws Exception {
+        for (int number = 1; number <= 7; number++) {
+            put("locks/pool?limit=7", "host-" + number, "Idempotency-Key", openSession() + ":1");
+        }
+        open("#/locks?prefix=pool", READER);
+        await("rows", "and 4 more");
+        assertThat(browser.element("rows").getDomProperty("innerText")).doesNotContain("host-7");
+
+        browser.run("document.querySelector('#rows summary').click()");
+
+        assertThat(browser.element("rows").getDomProperty("innerText")).contains("host-7");
+        browser.picture("lock-holders");
+    }
+
+    @Test
+    void offlineTheSessionsAreStale() throws Exception {
+        open("#/sessions", ADMIN);
+        await("rows", session);
+        browser.offline(true);
+        try {
+            await("trouble", "No node answers. This list is stale");
+            assertThat(browser.element("list").getDomAttribute("data-stale")).isNotNull();
+            assertThat(browser.text("source")).doesNotContain("Live");
+            browser.picture("offline");
+        } finally {
+            browser.offline(false);
+        }
+    }
+
+    private static String openSession() throws Exception {
+        return nodes.post(1, "/api/v1/sessions?ttl=10m", "", AS_ADMIN)
+                .json()
+                .get("session")
+                .asText();
+    }
+
     private static void open(String view, String token) throws Exception {
         browser.go("about:blank");
         browser.go(nodes.url(1) + "/" + view);
@@ -142,7 +203,7 @@ final class DashboardListsIT {
     }
 
     private static void await(String id, String... parts) throws Exception {
-        Waiting.await(id + " has " + List.of(parts), () -> Stream.of(parts).allMatch(browser.text(id)::contains));
+        browser.await(id, parts);
     }
 
     private static void put(String path, String body, String... more) throws Exception {

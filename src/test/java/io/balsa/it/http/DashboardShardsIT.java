@@ -6,11 +6,17 @@ import io.balsa.coordination.Coordination;
 import io.balsa.example.Wallets;
 import io.balsa.it.fixture.Browser;
 import io.balsa.it.fixture.Group;
+import io.balsa.it.fixture.HttpCaller;
 import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.typed.Command;
+import io.balsa.typed.Handlers;
+import io.balsa.typed.RoutingKey;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.TypedMachine;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +25,56 @@ import org.junit.jupiter.api.io.TempDir;
 /** The list of shards in a browser. */
 @Tag("platform")
 final class DashboardShardsIT {
+    /** Fails on its only command. */
+    public static final class Faulty extends TypedMachine<Integer> {
+        public record Fail(@RoutingKey String key) implements Command<Void> {}
+
+        @Override
+        protected Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        protected Handlers<Integer> handlers() {
+            return newHandlers().onCommand(Fail.class, (state, command) -> {
+                throw new IllegalStateException("a bug in the handler");
+            });
+        }
+    }
+
+    @Test
+    void aShardThatRefusesWritesIsRedAndATypedOneOffersNoKeys(@TempDir Path folder) throws Exception {
+        try (Browser browser = Browser.open();
+                Nodes nodes = Nodes.startedWithShards(
+                        folder, 3, Map.of("raft.shards.accounts.state-machine", Faulty.class.getName()))) {
+            browser.go(nodes.url(1) + "/#/keys?in=groups/accounts-1");
+            browser.await("found", "There are no keys in accounts-1: the state machine");
+            browser.click("to-shards");
+            browser.await("rows", "accounts-1node-", "readers");
+            assertThat(browser.text("rows")).doesNotContain("keys");
+            browser.await("sentence", "All 3 nodes keep up.");
+
+            Future<HttpCaller.Answer> unanswered = nodes.sendAsync(
+                    1,
+                    "POST /sets/accounts/api/v1/commands/Fail",
+                    "{\"key\":\"k\"}",
+                    "Content-Type",
+                    "application/json");
+
+            browser.await("sentence", " has the alarm poison-command.");
+            browser.awaitMood("bad");
+            Waiting.await(
+                    "the map shows it", () -> browser.run("return document.querySelector('#hosts .alarm')") != null);
+            browser.picture("poisoned-map");
+            browser.go(nodes.url(1) + "/#/");
+            browser.await("set-rows", "1 with an alarm");
+            browser.await("raised", "poison-command");
+            browser.picture("poisoned");
+            unanswered.cancel(true);
+            assertThat(browser.complaints()).isEmpty();
+        }
+    }
+
     @Test
     void theDashboardListsTheShards(@TempDir Path folder) throws Exception {
         try (Browser browser = Browser.open();
@@ -57,7 +113,9 @@ final class DashboardShardsIT {
         for (String[] view : new String[][] {
             {"", "set-rows", "wallets48node-1: 48"},
             {"", "quotas", "on node-1, all groups"},
+            {"", "held", "door"},
             {"locks", "rows", "door"},
+            {"sessions", "rows", "lock door"},
             {"keys", "rows", "colour"},
             {"readers?in=groups/wallets-47", "rows", "report"},
             {"shards", "hosts", "has 48 of wallets, leads 48"}
