@@ -80,10 +80,12 @@ test('the summary is not green while a check or a diagnosis finds something, or 
   }
 });
 
-test('a leader without a majority, and a node that it does not hear, are not green', async () => {
+test('a leader without a majority or an answer, and a node that it does not hear, are not green', async () => {
   const cutOff = { ...WELL, nodes: [WELL.nodes[0], member('b', { state: 'deaf' }), member('c')] };
   for (const [status, feeling, words] of [
     [{ ...WELL, quorum: 'lost' }, 'bad', 'a leads in term 7, but hears no majority.'],
+    [{ ...WELL, leader: 'a', nodes: [member('a', { reachable: false }), member('b'), member('c')] }, 'uneasy',
+      'The followers still name a as the leader of term 7. a does not answer.'],
     [cutOff, 'uneasy', 'a leads in term 7. b is out of touch with the leader.'],
   ]) {
     const { live, shown } = watching(status);

@@ -5,6 +5,9 @@ import { withQuery } from './nodes.mjs';
 
 const MOST_WAITING = 10000;
 
+/** Long, because a timeout closes the connection, and a new one costs a busy node a TLS handshake. */
+const TIMEOUT_MS = 10000;
+
 /** Translates an event of the HTTP API into one with the names of trace.md. */
 export function translated(name, data, role) {
   const event = { node: data.node, role: role ?? 'Unknown', term: data.term, live: true };
@@ -44,7 +47,8 @@ export class Events {
 
   /** Returns the addresses that have answered the last request. */
   reached() {
-    return [...this.nodes.addresses.keys()].map((id) => this.sources.get(id)?.address).filter(Boolean);
+    return [...this.nodes.addresses.keys()].map((id) => this.sources.get(id)?.address)
+      .filter((address) => address && !this.nodes.silent.has(address));
   }
 
   /** Asks each node for its new events, unless the last request to it is still under way. */
@@ -62,7 +66,7 @@ export class Events {
 
   async read(address, source) {
     const path = withQuery('/api/v1/history', { lastEventId: source.last });
-    const { time, events } = JSON.parse(await this.nodes.text(address, path, { isProbe: true }));
+    const { time, events } = JSON.parse(await this.nodes.text(address, path, { timeout: TIMEOUT_MS, isProbe: true }));
     // The fastest answer is the best estimate of the offset. A node of 1.3.0 sends no time.
     source.offset = Math.min(source.offset, time ? Date.now() - Date.parse(time) : 0);
     source.last = events.at(-1)?.id ?? source.last;

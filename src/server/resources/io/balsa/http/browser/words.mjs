@@ -69,10 +69,13 @@ function about(names, feeling, ofOne, ofMany = ofOne) {
 
 function ofLeader(picture) {
   const leader = picture.leader();
+  const { quorum, term, leader: named } = picture.status ?? {};
+  if (!leader && quorum === 'ok' && picture.nodes.get(named)?.up === false) {
+    return ['uneasy', `The followers still name ${named} as the leader of term ${term}.`];
+  }
   if (!leader) {
     return picture.isPartial() ? ['unknown', 'No leader is known.'] : ['bad', noLeader(picture)];
   }
-  const { quorum, term } = picture.status ?? {};
   return quorum === 'lost' && term === leader.term
     ? ['bad', `${leader.id} leads in term ${leader.term}, but hears no majority.`]
     : [picture.isPartial() ? 'unknown' : 'good', `${leader.id} leads in term ${leader.term}.`];
