@@ -69,7 +69,7 @@ final class StorageTest {
     void aFolderOfANewerVersionIsRefused() {
         TestFolder.open(disk).close();
         String json = new String(disk.bytes(StorageIdentity.FILE), StandardCharsets.UTF_8);
-        String newer = json.replace("\"formatVersion\": 1", "\"formatVersion\": 9");
+        String newer = json.replace("\"formatVersion\": 1", "\"formatVersion\": 999");
         disk.put(StorageIdentity.FILE, newer.getBytes(StandardCharsets.UTF_8));
 
         assertThatThrownBy(() -> TestFolder.open(disk))
