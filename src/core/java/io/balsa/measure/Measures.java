@@ -58,6 +58,7 @@ public final class Measures {
     private volatile List<EffectReport> effects = List.of();
     private volatile long fullSince;
     private volatile boolean full;
+    private final StallTimer syncProgress = new StallTimer();
 
     /**
      * Recent values.
@@ -130,6 +131,11 @@ public final class Measures {
     @InternalApi
     public TimerDelays timers() {
         return timers;
+    }
+
+    /** Returns the timer for entries that wait for the disk. */
+    public StallTimer syncProgress() {
+        return syncProgress;
     }
 
     /** Returns the durations of syncs of the log, in nanoseconds. */

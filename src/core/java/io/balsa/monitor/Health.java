@@ -2,6 +2,7 @@ package io.balsa.monitor;
 
 import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
+import io.balsa.measure.StallTimer;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -35,7 +36,7 @@ public final class Health {
     private final long maxLag;
     private final LongSupplier clock;
     private final CatchUpCheck catchUp;
-    private final ApplyProgress progress = new ApplyProgress();
+    private final StallTimer progress = new StallTimer();
     private volatile boolean full;
     private boolean knowsLeader;
 
@@ -149,15 +150,19 @@ public final class Health {
     }
 
     /**
-     * Returns the check that fails when entries have waited since an earlier call and none was applied: the state
-     * machine is blocked, or the disks of a majority hang.
+     * Returns the check that fails when this node's disk hangs. It also fails when entries have waited since an earlier
+     * call and none was applied: the state machine is blocked, or the disks of a majority hang.
      *
      * @param now ns
      */
-    public synchronized Check progress(Status status, long now) {
-        return progress.stall(status.last().index(), status.applied(), now)
+    public synchronized Check progress(Status status, StallTimer disk, long now) {
+        progress.update(status.last().index(), status.applied(), now);
+        return progress.stall()
                 .map(stall -> GroupCheck.PROGRESS.result(
                         false, "entry " + (status.applied() + 1) + " has waited for " + stall.toSeconds() + " s"))
+                .or(() -> disk.stall()
+                        .map(stall -> GroupCheck.PROGRESS.result(
+                                false, "its disk has synced nothing for " + stall.toSeconds() + " s")))
                 .orElse(GroupCheck.PROGRESS.result(true, "it applies its entries"));
     }
 

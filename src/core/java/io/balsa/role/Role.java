@@ -381,6 +381,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
 
     private Behavior<RaftMessage> onHelloTick() {
         node.history().tick();
+        server.showSyncProgress();
         server.vouching().beforeTick(hearsLeader());
         server.showPosition();
         node.otherHistories().tick(node.peers()::isMember);

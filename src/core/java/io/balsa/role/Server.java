@@ -173,6 +173,13 @@ final class Server {
                 node.history().position()));
     }
 
+    /** Shows the health checks whether the disk hangs. The server would still apply what the others commit. */
+    void showSyncProgress() {
+        long durable = node.log().durable().index();
+        long goal = node.isStorageFull() ? durable : node.log().last().index();
+        view.measures().syncProgress().update(goal, durable, node.clock().now());
+    }
+
     /** Detects when this server's disk stalls while it leads. */
     StallDetector stallDetector() {
         return stallDetector;

@@ -10,6 +10,7 @@ import io.balsa.protocol.ShardReport;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -72,10 +73,18 @@ public record ShardHealth(LocalShards shards, long maxLag) {
                                         ? "applies no entries on " + report.node()
                                         : "has the alarm " + alarm)));
             case STORAGE ->
-                shards.running().entrySet().stream()
-                        .filter(own -> own.getValue().isFull())
-                        .map(own -> new Problem(own.getKey(), "the disk has no room for " + own.getKey()));
+                shards.running().entrySet().stream().flatMap(own -> diskProblem(own.getKey(), own.getValue()).stream());
         };
+    }
+
+    private static Optional<Problem> diskProblem(String group, LocalShard own) {
+        return own.isFull()
+                ? Optional.of(new Problem(group, "the disk has no room for " + group))
+                : own.view()
+                        .measures()
+                        .syncProgress()
+                        .stall()
+                        .map(stall -> new Problem(group, "the disk syncs nothing for " + group));
     }
 
     private Stream<ShardReport> reports() {

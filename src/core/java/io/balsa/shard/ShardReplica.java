@@ -4,6 +4,7 @@ import io.balsa.machine.SessionMachine;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
 import io.balsa.machine.version.SupportedVersions;
+import io.balsa.measure.StallTimer;
 import io.balsa.model.Allotment;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
@@ -11,7 +12,6 @@ import io.balsa.model.NodeId;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.Sharding;
-import io.balsa.monitor.ApplyProgress;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.MachineCode;
@@ -40,7 +40,7 @@ final class ShardReplica implements Placement {
     private final long startedAt;
 
     private final FormerReplica former;
-    private final ApplyProgress progress = new ApplyProgress();
+    private final StallTimer progress = new StallTimer();
     private BooleanSupplier news = () -> true;
 
     /** Why the move could not go on when this server last led. */
@@ -259,11 +259,11 @@ final class ShardReplica implements Placement {
     private List<String> critical(List<Alarm> alarms) {
         List<String> names =
                 alarms.stream().filter(Alarm::critical).map(Alarm::name).toList();
-        boolean isStalled = progress.stall(
-                        host.view().isLeader() ? node.log().last().index() : node.commitIndex(),
-                        applied.get(),
-                        node.clock().now())
-                .isPresent();
+        progress.update(
+                host.view().isLeader() ? node.log().last().index() : node.commitIndex(),
+                applied.get(),
+                node.clock().now());
+        boolean isStalled = progress.stall().isPresent();
         return names.isEmpty() && isStalled && node.memberStatus().isVoter() ? List.of(ShardHealth.STALLED) : names;
     }
 

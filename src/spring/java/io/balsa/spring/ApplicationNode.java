@@ -215,7 +215,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         List<Health.Check> checks = new ArrayList<>(readiness(now));
         checks.add(Health.alarms(now));
         checks.addAll(shardHealth().health());
-        checks.add(health.progress(now, System.nanoTime()));
+        checks.add(health.progress(now, measures().syncProgress(), System.nanoTime()));
         List<String> problems = checks.stream()
                 .filter(check -> !check.ok())
                 .map(Health.Check::detail)

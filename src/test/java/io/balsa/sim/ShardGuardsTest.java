@@ -56,6 +56,22 @@ final class ShardGuardsTest {
         cluster.environment().network().passObjects();
     }
 
+    /** The replica applies what the other two commit, so it does not lag. */
+    @Test
+    void aReplicaWhoseDiskHangsIsUnhealthyUntilItSyncsAgain() {
+        cluster.load(LONG_ENOUGH);
+        ShardHealth health = new ShardHealth(leaving.shards(), 1000);
+        assertThat(health.health()).singleElement().matches(Health.Check::ok);
+
+        leaving.delaySyncs(Duration.ofSeconds(14));
+        cluster.load(Duration.ofSeconds(12));
+        assertThat(health.health()).asString().contains("the disk syncs nothing for " + SHARD);
+
+        leaving.delaySyncs(Duration.ZERO);
+        cluster.load(LONG_ENOUGH);
+        assertThat(health.health()).singleElement().matches(Health.Check::ok);
+    }
+
     private ShardedNode inZoneOf(ShardedNode replica) {
         return cluster.nodes().stream()
                 .filter(other -> !replicas.contains(other) && other.zone().equals(replica.zone()))

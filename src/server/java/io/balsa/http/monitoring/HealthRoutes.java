@@ -114,7 +114,7 @@ public final class HealthRoutes {
         List<Health.Check> checks = new ArrayList<>(readiness);
         boolean ready = status(checks) == Responses.OK;
         checks.add(Health.alarms(own));
-        checks.add(health.progress(own, System.nanoTime()));
+        checks.add(health.progress(own, view.measures().syncProgress(), System.nanoTime()));
         checks.add(cluster);
         checks.addAll(shards.health());
         boolean healthy = status(checks) == Responses.OK;

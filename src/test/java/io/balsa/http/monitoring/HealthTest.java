@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.ScriptedMembers;
 import io.balsa.client.UnavailableException;
+import io.balsa.measure.StallTimer;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.monitor.Health;
@@ -263,9 +264,20 @@ final class HealthTest {
 
         assertThat(LongStream.of(0, 0, 2, 1, 1, 0)
                         .mapToObj(lag -> status(Optional.of("n2"), true, 0, lag))
-                        .map(status ->
-                                health.progress(status, clock.addAndGet(minute)).ok()))
+                        .map(status -> health.progress(status, new StallTimer(), clock.addAndGet(minute))
+                                .ok()))
                 .containsExactly(true, true, true, true, false, true);
+    }
+
+    @Test
+    void aDiskThatHangsIsUnhealthyAtTheFirstQuestion() {
+        Status applyingAll = status(Optional.of("n2"), true, 0, 0);
+        StallTimer disk = new StallTimer();
+        disk.update(100, 99, 0);
+        disk.update(100, 99, Duration.ofSeconds(12).toNanos());
+
+        assertThat(health.progress(applyingAll, disk, 0))
+                .isEqualTo(new Health.Check("progress", false, "its disk has synced nothing for 12 s"));
     }
 
     private static boolean isWritable(Map<String, Boolean> full) {
