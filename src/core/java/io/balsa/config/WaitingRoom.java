@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.balsa.InternalApi;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -10,7 +11,8 @@ import java.lang.management.ManagementFactory;
  * @param files how many files and sockets the process may open
  * @param links {@code raft.link.max-connections}
  */
-record WaitingRoom(long byHeap, long files, int links) {
+@InternalApi
+public record WaitingRoom(long byHeap, long files, int links) {
     /** Files for the log, snapshots, libraries, and the connections of probes. */
     private static final int OWN_FILES = 256;
 
@@ -18,7 +20,7 @@ record WaitingRoom(long byHeap, long files, int links) {
     private static final int FEWEST = 64;
 
     /** Returns how many files this process may open. */
-    static long filesOfThisProcess() {
+    public static long filesOfThisProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                         && unix.getMaxFileDescriptorCount() > 0
                 ? unix.getMaxFileDescriptorCount()

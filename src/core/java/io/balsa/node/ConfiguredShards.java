@@ -6,6 +6,7 @@ import io.balsa.config.ClassPath;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.config.ShardSettings;
+import io.balsa.config.WaitingRoom;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
@@ -54,6 +55,7 @@ public record ConfiguredShards(NodeConfig config, String classPath) {
     }
 
     private LocalShards create(boolean ofProgram, Function<ShardSet, Supplier<? extends StateMachine>> factories) {
+        new OpenFileCheck(config).require(WaitingRoom::filesOfThisProcess);
         ShardSettings settings = ShardSettings.of(config);
         Map<ShardSet, ShardMachine> machines = new HashMap<>();
         settings.sets().forEach(set -> machines.put(set, guarded(set, factories.apply(set), ofProgram)));

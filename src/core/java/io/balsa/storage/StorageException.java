@@ -12,8 +12,20 @@ import java.nio.file.FileSystemException;
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean lacksOpenFiles;
+
     public StorageException(String message, Throwable cause) {
-        super(message + ": " + reason(cause), cause);
+        this(message, cause, OpenFiles.explain(cause));
+    }
+
+    private StorageException(String message, Throwable cause, boolean lacksOpenFiles) {
+        super(message + ": " + reason(cause) + (lacksOpenFiles ? "; " + OpenFiles.NEXT_STEP : ""), cause);
+        this.lacksOpenFiles = lacksOpenFiles;
+    }
+
+    /** Returns whether the disk is sound, and the process may open no more files. The message has the next step. */
+    public boolean lacksOpenFiles() {
+        return lacksOpenFiles;
     }
 
     /**

@@ -17,8 +17,10 @@ final class FailureHint {
         if (isCausedBy(failure, StorageFullException.class)) {
             return Optional.of("free space in " + folder + ", then start the node again");
         }
-        if (isCausedBy(failure, StorageException.class)) {
-            return Optional.of("check the disk and the permissions of " + folder + ", then start the node again");
+        Optional<StorageException> ofStorage = cause(failure, StorageException.class);
+        if (ofStorage.isPresent()) {
+            return Optional.of("check the disk and the permissions of " + folder + ", then start the node again")
+                    .filter(any -> !ofStorage.get().lacksOpenFiles());
         }
         if (cause(failure, CorruptionException.class)
                 .filter(CorruptionException::isOfStore)
