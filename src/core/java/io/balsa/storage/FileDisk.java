@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** A data folder in the file system. The folder and everything in it are accessible to their owner only. */
+/** A data folder in the file system. Everything in it is accessible only to the {@link FolderOwner folder's owner}. */
 @InternalApi
 public final class FileDisk implements Disk {
     private static final String LOCK = "lock";
@@ -109,11 +109,25 @@ public final class FileDisk implements Disk {
             return new ChannelFile(name, FileChannel.open(path, StandardOpenOption.READ));
         }
         try {
-            makeFolder(path.getParent());
-            return new ChannelFile(name, FileChannel.open(path, READ_WRITE, OwnerOnly.file()));
+            makeParents(path);
+            return new ChannelFile(name, openOrCreate(path, READ_WRITE));
         } catch (IOException e) {
             throw detectFull(e, 0);
         }
+    }
+
+    private void makeParents(Path file) throws IOException {
+        makeFolder(folder);
+        FolderOwner.makeFolder(file.getParent());
+    }
+
+    private static FileChannel openOrCreate(Path file, Set<StandardOpenOption> options) throws IOException {
+        boolean isNew = !Files.exists(file);
+        FileChannel channel = FileChannel.open(file, options, OwnerOnly.file());
+        if (isNew) {
+            FolderOwner.copy(file.getParent(), file);
+        }
+        return channel;
     }
 
     @Override
@@ -139,7 +153,7 @@ public final class FileDisk implements Disk {
     public void link(String from, String to) throws IOException {
         Path link = folder.resolve(to);
         try {
-            makeFolder(link.getParent());
+            makeParents(link);
             Files.createLink(link, folder.resolve(from));
         } catch (IOException e) {
             throw detectFull(e, 0);
@@ -210,7 +224,7 @@ public final class FileDisk implements Disk {
     }
 
     private static Optional<HeldLock> lock(Path real) throws IOException {
-        FileChannel channel = FileChannel.open(real.resolve(LOCK), WRITE_ONLY, OwnerOnly.file());
+        FileChannel channel = openOrCreate(real.resolve(LOCK), WRITE_ONLY);
         boolean held = false;
         try {
             held = channel.tryLock() != null;

@@ -5,6 +5,7 @@ import io.balsa.cli.failure.Failure;
 import io.balsa.model.NodeId;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
+import io.balsa.storage.FolderOwner;
 import io.balsa.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,16 @@ final class DraftFolder {
         return at(whole.endsWith(Path.of(node.name(), main)) ? whole.resolveSibling(group) : whole, node, group);
     }
 
+    /** Creates the draft, for the owner of the empty folder that it will replace, or else of its parent. */
     Disk disk() {
+        try {
+            FolderOwner.makeFolder(draft);
+        } catch (IOException e) {
+            throw new StorageException("cannot create the folder " + draft, e);
+        }
+        if (Files.exists(target)) {
+            FolderOwner.copy(target, draft);
+        }
         return new FileDisk(draft);
     }
 
