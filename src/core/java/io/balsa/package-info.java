@@ -101,10 +101,12 @@
  *
  * Disk and snapshots
  *   a torn tail is cut off after a crash        storage.LogRecovery#cutTornTail, which also detects corruption
+ *   a log lacks a committed entry               storage.SavedCommit
  *   conflicting entries are removed             role.Follower#onAppendEntries; on disk storage.Truncation
  *   the disk is full                            journal.Journal, storage.StorageFullException
  *   the shards of a node share one sync         journal.RedoWriter, storage.RedoLog; after a crash storage.RedoReplay
  *   files of the data folder vanish             storage.GuardedDisk while running, storage.LogEnd at startup
+ *   open files run short, or root runs a tool   node.OpenFileCheck, storage.OpenFiles; storage.FolderOwner
  *   a snapshot is due                           machine.snapshot.SnapshotPolicy#isDue
  *   a snapshot is cut into chunks               storage.SnapshotStore#chunk; role.replication.SnapshotSender
  *                                               asks for each chunk, role.replication.SnapshotTransfer limits those in

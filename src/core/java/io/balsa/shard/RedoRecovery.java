@@ -41,6 +41,8 @@ record RedoRecovery(ShardDisks disks, String folder, List<String> declared) {
             List<String> absent =
                     declared.stream().filter(group -> !open.contains(group)).toList();
             open.removeIf(name -> complete(name, replay));
+            replay.tornTail()
+                    .ifPresent(cut -> QueuedLogger.of(RedoRecovery.class).warn("{}", cut));
             open.addAll(replay.unreplayed(absent));
             if (!open.isEmpty() && redo.exists(RedoLog.FILE)) {
                 QueuedLogger.of(RedoRecovery.class)

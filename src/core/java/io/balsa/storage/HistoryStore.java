@@ -89,10 +89,19 @@ public final class HistoryStore {
             }
             create(disk);
         }
+        HistoryStore store = new HistoryStore(disk, read(disk));
+        store.follow(identity);
+        return store;
+    }
+
+    /** Returns the committed entry of a folder, and changes nothing; {@link EntryId#NONE} without the file. */
+    static EntryId committedIn(Disk disk) throws IOException {
+        return disk.exists(FILE) ? read(disk).committed() : EntryId.NONE;
+    }
+
+    private static Content read(Disk disk) throws IOException {
         try {
-            HistoryStore store = new HistoryStore(disk, read(disk.content(FILE)));
-            store.follow(identity);
-            return store;
+            return read(disk.content(FILE));
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
             throw new CorruptionException(FILE, CheckedFile.HEADER, "it has a valid checksum but no valid content");
         }
@@ -151,8 +160,8 @@ public final class HistoryStore {
     }
 
     /**
-     * Forgets the committed entry unless the recovered log has it: a snapshot may have replaced it, or an older version
-     * may have used the folder meanwhile. The file keeps it until the next change.
+     * Forgets the committed entry if the recovered log does not have it, for a reason that {@link SavedCommit} allows
+     * or because an operator has accepted its loss. The file keeps it until the next change.
      */
     synchronized void align(TermRanges log) {
         EntryId entry = current.committed();

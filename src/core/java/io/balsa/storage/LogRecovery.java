@@ -20,15 +20,20 @@ import java.util.TreeMap;
  * <p>The log ends at the first byte that is wrong. If the data from there on was never synced, it is a torn tail and is
  * cut off. If it was known to be synced, the log is corrupt. The highest {@link BatchHeader#syncedThrough} of all
  * intact headers decides which of the two it is. Headers after the damage count too, because a power cut may keep later
- * writes and lose earlier ones. So does {@link LogEnd}, by which a log that merely ends too early is corrupt as well.
+ * writes and lose earlier ones. So do {@link LogEnd} and {@link SavedCommit}, by which a log that merely ends too early
+ * is corrupt as well. Nothing is cut off a corrupt log.
  *
  * <p>Bytes that can be read may exist only in the system's cache, and after a failed sync even a new sync would not
  * write them to disk. So recovery writes everything above that index again and syncs it.
  */
 final class LogRecovery {
+    private static final String REPLACE_FOLDER =
+            "Replace the folder, or run recover if no other node has the data; see A damaged disk in backup.md";
+
     private final Disk disk;
     private final long storageId;
     private final long covered;
+    private final SavedCommit committed;
     private final List<Segment> segments = new ArrayList<>();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
@@ -77,7 +82,8 @@ final class LogRecovery {
     }
 
     /** @param covered the index up to which segments may stay unread, because a verified snapshot has their state */
-    LogRecovery(Disk disk, long storageId, long covered) {
+    LogRecovery(Disk disk, long storageId, long covered, SavedCommit committed) {
+        this.committed = committed;
         this.covered = covered;
         this.disk = disk;
         this.storageId = storageId;
@@ -90,9 +96,7 @@ final class LogRecovery {
     SegmentedLog recover(StorageOptions options) throws IOException {
         Truncation.LogReset.finish(disk, storageId);
         finishedTruncation = Truncation.finish(disk, storageId);
-        SegmentPool segmentPool = SegmentPool.find(disk, options);
         LogEnd logEnd = LogEnd.read(disk, storageId);
-        recordedEnd = logEnd.index();
         openAll();
         for (int i = 0; i < segments.size(); i++) {
             if (mayDefer(i)) {
@@ -101,10 +105,11 @@ final class LogRecovery {
                 read(segments.get(i));
             }
         }
+        requireNoLoss(logEnd, segments.get(segments.size() - 1), REPLACE_FOLDER);
+        SegmentPool segmentPool = SegmentPool.find(disk, options);
         if (damage != null) {
             cutTornTail();
         }
-        logEnd.requireReachedBy(terms.last().index(), segments.get(segments.size() - 1));
         rewriteUnsynced();
         disk.forceDir(Segment.FOLDER);
         buffer = ByteBuffer.allocate(0);
@@ -113,6 +118,19 @@ final class LogRecovery {
         log.seal();
         log.recordEnd();
         return log;
+    }
+
+    /**
+     * Checks the newest segment as if it had these bytes, and changes no file.
+     *
+     * @param nextStep what an operator can do if the committed entry is lost
+     * @throws CorruptionException when entries that were known to be synced are damaged or gone
+     */
+    void checkTail(Segment tail, ByteBuffer bytes, String nextStep) throws IOException {
+        terms = new TermRanges(tail.header().base());
+        chain = tail.header().previous();
+        readBatches(tail, bytes);
+        requireNoLoss(LogEnd.read(disk, storageId), tail, nextStep);
     }
 
     /** Returns the torn tail that was cut off, if there was one. */
@@ -270,15 +288,30 @@ final class LogRecovery {
         return found;
     }
 
+    /** Compares the intact entries with all that the folder knows about its log. */
+    private void requireNoLoss(LogEnd logEnd, Segment newest, String nextStep) {
+        recordedEnd = logEnd.index();
+        Damage end = damage == null ? damageAtEnd(newest, "") : damage;
+        TermRanges intact = new TermRanges(terms);
+        if (!end.kept().isEmpty()) {
+            intact.append(end.kept());
+        }
+        long lost = intact.last().index() + 1;
+        if (damage != null && lost <= syncedThrough()) {
+            throw new CorruptionException(
+                    end.segment().name(),
+                    end.offset(),
+                    end.reason() + "; entry " + lost + " is lost, and the log was synced up to " + syncedThrough());
+        }
+        logEnd.requireReachedBy(intact.last().index(), newest);
+        committed.lossIn(intact).ifPresent(loss -> {
+            throw new CorruptionException(end.segment().name(), end.offset(), loss + ". " + nextStep);
+        });
+    }
+
     private void cutTornTail() throws IOException {
         long lost = terms.last().index() + damage.kept().count() + 1;
         Segment tail = damage.segment();
-        if (lost <= syncedThrough()) {
-            throw new CorruptionException(
-                    tail.name(),
-                    damage.offset(),
-                    damage.reason() + "; entry " + lost + " is lost, and the log was synced up to " + syncedThrough());
-        }
         while (segments.get(segments.size() - 1) != tail) {
             segments.remove(segments.size() - 1).close();
         }

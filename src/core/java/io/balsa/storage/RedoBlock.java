@@ -74,6 +74,11 @@ record RedoBlock(long sequence, long neededFrom, ByteBuffer content) {
                 : Optional.empty();
     }
 
+    /** Returns whether a block with this sequence number begins at a position, intact or not. */
+    static boolean beginsAt(ByteBuffer file, int at, long sequence) {
+        return at <= file.limit() - HEADER && file.getInt(at) == MAGIC && file.getLong(at + CHECKED_FROM) == sequence;
+    }
+
     /** Returns the number that identifies a position. The same bytes elsewhere, as in a command, are not a block. */
     static long place(long logId, int position) {
         return logId ^ position;

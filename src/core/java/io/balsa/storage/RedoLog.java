@@ -63,7 +63,12 @@ public final class RedoLog implements Closeable {
         this.lock = lock;
         this.file = disk.open(FILE);
         this.id = id;
-        this.halfBytes = (size - HEADER) / 2;
+        this.halfBytes = halfOf(size);
+    }
+
+    /** Returns the bytes in each half of a file with this size. */
+    static int halfOf(int size) {
+        return (size - HEADER) / 2;
     }
 
     /** Returns the name of the folder that has the redo log of a node with this main group. */

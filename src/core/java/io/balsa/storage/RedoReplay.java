@@ -1,6 +1,7 @@
 package io.balsa.storage;
 
 import io.balsa.InternalApi;
+import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,10 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Completes the folders of shards after a crash: it writes their records from the {@link RedoLog} into their segments,
- * syncs those, and removes each {@link RedoMark}. This may be interrupted and repeated at any point.
+ * syncs those, and removes each {@link RedoMark}. This may be interrupted and repeated at any point. A folder that
+ * would lack synced entries afterwards stays as it is.
  */
 @InternalApi
 public final class RedoReplay {
@@ -28,8 +31,11 @@ public final class RedoReplay {
     private final Set<Long> completed = new HashSet<>();
     private Optional<Content> content = Optional.empty();
 
-    /** @param blocks those that are needed, the oldest first */
-    private record Content(long id, List<RedoBlock> blocks) {}
+    /**
+     * @param blocks those that are needed, the oldest first
+     * @param tornAt the position of the block after them, if it is there in part
+     */
+    private record Content(long id, List<RedoBlock> blocks, Optional<Integer> tornAt) {}
 
     /** @param folder the name of the redo log's folder */
     public RedoReplay(Disk redo, String folder) {
@@ -48,7 +54,7 @@ public final class RedoReplay {
      *
      * @throws CorruptionException when the folder needs a redo log that is missing or damaged
      */
-    static boolean complete(Disk shard) throws IOException {
+    static boolean complete(Disk shard, SavedCommit committed) throws IOException {
         Optional<RedoMark> mark = RedoMark.read(shard);
         if (mark.isEmpty()) {
             return false;
@@ -60,7 +66,7 @@ public final class RedoReplay {
         if (redo.isEmpty() || !redo.get().exists(file)) {
             throw incomplete("../" + folder + "/" + file, "is missing");
         }
-        new RedoReplay(redo.get(), folder, file).replay(shard, mark.get());
+        new RedoReplay(redo.get(), folder, file).replay(shard, mark.get(), committed);
         return true;
     }
 
@@ -78,7 +84,8 @@ public final class RedoReplay {
         if (mark.isPresent() && mark.get().logId() == content().id()) {
             Disk.Lock lock = shard.lock();
             try (lock) {
-                replay(shard, mark.get());
+                EntryId saved = HistoryStore.committedIn(shard);
+                replay(shard, mark.get(), SavedCommit.of(saved, shard, StorageIdentity.read(shard)));
             }
         } else {
             shard.forceDir(""); // a killed process may have deleted the mark without a sync
@@ -105,6 +112,13 @@ public final class RedoReplay {
         } catch (CorruptionException damage) {
             return groups;
         }
+    }
+
+    /** Describes the unfinished write at the end of the redo log, if the replay has left one out. */
+    public Optional<String> tornTail() {
+        return content.flatMap(Content::tornAt)
+                .map(at -> "cut a torn tail off " + folder + "/" + file + " at byte " + at
+                        + " (a block is damaged): nothing in it was known to be synced");
     }
 
     /** Deletes the redo log, after all folders are complete. */
@@ -134,7 +148,7 @@ public final class RedoReplay {
         return "kept-" + HexFormat.of().toHexDigits(logId) + ".log";
     }
 
-    private void replay(Disk shard, RedoMark mark) throws IOException {
+    private void replay(Disk shard, RedoMark mark, SavedCommit committed) throws IOException {
         if (content().id() != mark.logId()) {
             throw incomplete(name, "was replaced by that of another start or node");
         }
@@ -149,10 +163,21 @@ public final class RedoReplay {
         try (Segment tail = Segment.open(shard, segments.get(segments.size() - 1), storageId)) {
             requireNoNewer(parts, tail);
             parts.removeIf(part -> part.segment() != tail.firstIndex());
+            String nextStep =
+                    "The newest entries of this shard were in " + name + "; see The redo log in shards-recovery.md";
+            new LogRecovery(shard, storageId, 0, committed).checkTail(tail, withParts(tail, parts), nextStep);
             tail.restore(parts);
         }
         RedoMark.remove(shard);
         completed.add(RedoMark.shardOf(mark.stamp()));
+    }
+
+    /** Returns the bytes that the segment will have after the replay. */
+    private static ByteBuffer withParts(Segment tail, List<SegmentBytes> parts) throws IOException {
+        ByteBuffer bytes = tail.readInto(ByteBuffer.allocate(tail.header().size()));
+        parts.forEach(part ->
+                bytes.duplicate().position(part.position()).put(part.bytes().duplicate()));
+        return bytes;
     }
 
     private static void requireNoNewer(List<SegmentBytes> parts, Segment tail) {
@@ -188,14 +213,29 @@ public final class RedoReplay {
             if (size != whole.size()) {
                 throw new CorruptionException(name, whole.size(), "the file should have " + size + " bytes");
             }
-            return new Content(id, needed(RedoBlock.findAll(bytes, id)));
+            List<RedoBlock> blocks = needed(RedoBlock.findAll(bytes, id));
+            return new Content(id, blocks, tornAfter(blocks, bytes));
         } catch (CorruptionException damage) {
             throw new CorruptionException(
                     name, damage.offset(), damage.reason() + "; see The redo log in shards-recovery.md");
         }
     }
 
-    /** A block after the newest intact one was never synced. Any other that is missing was, and is damaged. */
+    /** The next block follows the newest one, or begins a half. */
+    private static Optional<Integer> tornAfter(List<RedoBlock> blocks, ByteBuffer file) {
+        Optional<RedoBlock> newest = blocks.stream().reduce((earlier, later) -> later);
+        long next = newest.map(RedoBlock::sequence).orElse(0L) + 1;
+        return Stream.concat(
+                        newest.map(block -> block.position() + block.content().limit()).stream(),
+                        Stream.of(RedoLog.HEADER, RedoLog.HEADER + RedoLog.halfOf(file.limit())))
+                .filter(at -> RedoBlock.beginsAt(file, at, next))
+                .findFirst();
+    }
+
+    /**
+     * A block after the newest intact one counts as never synced, unless a {@link SavedCommit} shows otherwise. Any
+     * other that is missing was synced, and is damaged.
+     */
     private List<RedoBlock> needed(List<RedoBlock> blocks) {
         blocks.sort(Comparator.comparingLong(RedoBlock::sequence));
         long from = blocks.isEmpty() ? 1 : blocks.get(blocks.size() - 1).neededFrom();

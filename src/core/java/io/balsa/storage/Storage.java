@@ -34,6 +34,7 @@ public final class Storage implements AutoCloseable {
     private final long syncedThrough;
     private final boolean finishedTruncation;
     private final boolean replayed;
+    private final Optional<String> acceptedLoss;
 
     /**
      * An end of the log that was only half written when the server crashed. Recovery has cut it off.
@@ -51,7 +52,7 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    private Storage(Disk disk, Disk.Lock lock, StorageOptions options) throws IOException {
+    private Storage(Disk disk, Disk.Lock lock, StorageOptions options, boolean acceptsLoss) throws IOException {
         this.disk = disk;
         this.folder = disk.toString();
         this.lock = lock;
@@ -62,11 +63,14 @@ public final class Storage implements AutoCloseable {
         }
         identity = StorageIdentity.read(disk);
         identity.checkBelongsTo(options);
-        replayed = RedoReplay.complete(disk);
         hardStateStore = HardStateStore.reopen(disk);
         historyStore = HistoryStore.open(disk, identity);
+        // Read before the log, so that a check of a running server's folder never finds the log behind it.
+        SavedCommit saved = SavedCommit.of(historyStore.current().committed(), disk, identity);
+        SavedCommit required = acceptsLoss ? SavedCommit.NONE : saved;
+        replayed = RedoReplay.complete(disk, required);
         snapshots = new SnapshotStore(disk, options.clusterId(), options.group());
-        LogRecovery recovery = new LogRecovery(disk, identity.storageId(), coveredByFiles(snapshots));
+        LogRecovery recovery = new LogRecovery(disk, identity.storageId(), coveredByFiles(snapshots), required);
         log = recovery.recover(options);
         tornTail = recovery.tornTail();
         syncedThrough = recovery.syncedThrough();
@@ -74,6 +78,7 @@ public final class Storage implements AutoCloseable {
         SnapshotRecovery snapshotRecovery = new SnapshotRecovery(snapshots, log);
         snapshot = snapshotRecovery.find();
         damagedSnapshot = snapshotRecovery.warning();
+        acceptedLoss = saved.lossIn(log.terms());
         historyStore.align(log.terms());
         disk.forceDir("");
     }
@@ -87,11 +92,23 @@ public final class Storage implements AutoCloseable {
      * @throws StorageException when the disk failed, or has no room for an empty log
      */
     public static Storage open(Disk disk, StorageOptions options) {
+        return open(disk, options, false);
+    }
+
+    /**
+     * Opens the folder even if its log lacks entries that it records as committed. Only a forced recovery may do this,
+     * because it begins a new history.
+     */
+    public static Storage openAcceptingLoss(Disk disk, StorageOptions options) {
+        return open(disk, options, true);
+    }
+
+    private static Storage open(Disk disk, StorageOptions options, boolean acceptsLoss) {
         Disk.Lock lock = null;
         Storage opened = null;
         try {
             lock = disk.lock();
-            opened = new Storage(disk, lock, options);
+            opened = new Storage(disk, lock, options, acceptsLoss);
             return opened;
         } catch (IOException e) {
             throw new StorageException("cannot open the data folder " + disk, e);
@@ -258,6 +275,11 @@ public final class Storage implements AutoCloseable {
         return replayed;
     }
 
+    /** Describes the committed entries that {@link #openAcceptingLoss} has found missing, if any. */
+    public Optional<String> acceptedLoss() {
+        return acceptedLoss;
+    }
+
     /** Describes the recovered data in one line. */
     public String report() {
         long entries = log.last().index() + 1 - log.firstIndex();
@@ -288,6 +310,10 @@ public final class Storage implements AutoCloseable {
     private static void createFiles(Disk disk, StorageOptions options) throws IOException {
         if (disk.exists(HardStateStore.FILE) && !HardStateStore.read(disk).equals(HardState.BLANK)) {
             throw new CorruptionException(StorageIdentity.FILE, 0, "the file is missing, but the ballot is not blank");
+        }
+        if (HistoryStore.committedIn(disk).index() > 0) {
+            throw new CorruptionException(
+                    StorageIdentity.FILE, 0, "the file is missing, but the file history records committed entries");
         }
         for (String segment : Segment.names(disk)) {
             if (!disk.exists(HardStateStore.FILE)) {

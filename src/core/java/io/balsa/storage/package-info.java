@@ -49,6 +49,7 @@
  *   <li>Old content of a reused file is never read as part of the log: {@code BatchHeader}.
  *   <li>Damage to entries that are known to be synced is reported, and never cut off: {@code LogRecovery}.
  *   <li>A log that has lost its newest segments is not taken for a shorter one: {@code LogEnd}.
+ *   <li>A log that lacks an entry which the folder records as committed is refused: {@code SavedCommit}.
  *   <li>A folder whose entries are in a redo log is completed from it, or refused: {@link io.balsa.storage.RedoReplay}.
  *   <li>Files that vanish under a running server are noticed: {@link io.balsa.storage.GuardedDisk}.
  *   <li>No entry is missing between the newest snapshot and the log: {@link io.balsa.storage.Storage}.
@@ -63,8 +64,8 @@
  *
  * <p><b>Caveats.</b> After a failed write or sync only a new process may use the folder, because a later sync would
  * prove nothing. A full disk is not a failure: the log stays as it is until there is room. The mark that says how far
- * the log is synced is written with the next batch, or a second later, so damage to the newest entries can look like a
- * torn tail although they were synced. So can damage that destroys them together with that mark.
+ * the log is synced is written with the next batch, or a second later, and the committed entry is saved within about a
+ * second. Damage to newer entries can look like a torn tail although they were synced.
  *
  * <p>Begin with {@link io.balsa.storage.SegmentedLog}, then read {@code LogRecovery}. All files are accessed through
  * {@link io.balsa.storage.Disk}, which tests replace by one that loses unsynced data, fails or fills up.

@@ -12,6 +12,8 @@ import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.HardState;
+import io.balsa.storage.RedoLog;
+import io.balsa.storage.RedoMark;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import java.io.IOException;
@@ -160,6 +162,44 @@ final class LogToolsTest {
         assertThat(run("log", "verify").text())
                 .contains("2 entries", "up to index 2")
                 .containsPattern("torn tail +none");
+    }
+
+    @Test
+    void aTailBelowTheCommittedEntryIsCodeFiveUntilRecoverAcceptsItsLoss() throws IOException {
+        Path killed = Files.copy(segment, top.resolve("killed"));
+        try (Storage storage = Storage.open(new FileDisk(folder), OPTIONS)) {
+            storage.historyStore().saveCommitted(new EntryId(3, 2));
+        }
+        Files.write(segment, Files.readAllBytes(killed));
+        Files.delete(folder.resolve("log-end"));
+        flip(indexOf("words"));
+        Path conf = Files.writeString(
+                top.resolve("n1.conf"), "raft { cluster-id = demo, node-id = n1, peers.n1 = \"127.0.0.1:1\" }");
+        Map<Path, byte[]> before = contents();
+
+        for (String verb : List.of("verify", "repair")) {
+            Result result = run("log", verb);
+            assertThat(result.code()).as(verb).isEqualTo(5);
+            assertThat(result.err()).contains("the log ends at (2@2) and lacks entry (3@2)", "run recover");
+        }
+        assertThat(contents()).usingRecursiveComparison().isEqualTo(before);
+
+        assertThat(run("--config", conf.toString(), "recover", "--i-accept-data-loss")
+                        .err())
+                .contains("warning: the disk has lost committed entries of main: the log ends at (2@2)");
+        assertThat(run("log", "verify").code()).isZero();
+    }
+
+    @Test
+    void verifySaysThatAFolderDependsOnTheRedoLog() throws IOException {
+        RedoLog.create(new FileDisk(folder.resolveSibling("main.redo")), 7, 4096)
+                .close();
+        try (Storage storage = Storage.open(new FileDisk(folder), OPTIONS)) {
+            storage.mark(new RedoMark("main.redo", 7, 1));
+        }
+
+        assertThat(run("log", "verify").text()).containsPattern("redo log +has the newest entries");
+        assertThat(run("-o", "json", "log", "verify").text()).contains("\"redoLog\":true");
     }
 
     @Test

@@ -65,7 +65,7 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void aCommittedEntryThatTheLogDoesNotHaveIsForgotten() {
+    void aCommittedEntryThatAnOlderVersionHasReplacedIsForgotten() {
         save(new EntryId(1, 2));
 
         assertThat(reopened().committed()).isEqualTo(EntryId.NONE);

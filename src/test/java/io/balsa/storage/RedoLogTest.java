@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.model.FormatLevel;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.disk.SimDisk.Operation;
+import io.balsa.sim.fixture.TailDamage;
 import io.balsa.storage.offline.FolderCheck;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,6 +101,44 @@ final class RedoLogTest {
 
         assertThat(node.marked()).isEqualTo(3);
         assertThat(node.redo().exists(RedoLog.FILE)).isTrue();
+    }
+
+    @Test
+    void aRedoLogThatHasLostCommittedEntriesIsReportedAndChangesNothing() throws IOException {
+        node.boot().appendTogether(8).shards().get(0).saveCommitted();
+        node.kill();
+        SimDisk left = shard.syncedCopy().among(name -> Optional.of(node.redo()));
+        byte[] sound = node.redo().bytes(RedoLog.FILE);
+        node.redo().damage(RedoLog.FILE, bytes -> Arrays.copyOf(Arrays.copyOf(bytes, RedoLog.HEADER), bytes.length));
+
+        assertThatThrownBy(() -> new RedoReplay(node.redo(), ScriptedJournals.REDO).completeIfMarked(left))
+                .isInstanceOf(CorruptionException.class)
+                .hasMessageContainingAll("lacks entry (8@", "../main.redo/redo.log", "shards-recovery.md");
+
+        assertThat(left.operations()).isZero();
+        assertThatThrownBy(() -> TestFolder.open(left)).hasMessageContaining("lacks entry (8@");
+        try (FolderCheck check = FolderCheck.beforeRecovery(left)) {
+            assertThat(check.acceptedLoss()).isPresent();
+            assertThat(check.knownCommitted()).isEqualTo(check.last().index());
+        }
+        node.redo().put(RedoLog.FILE, sound);
+        assertThat(lastIndexIn(left)).isEqualTo(8);
+    }
+
+    @Test
+    void aTornBlockIsReported() throws IOException {
+        node.boot().appendTogether(8).kill();
+        assertThat(tornTailOf(node.redo().syncedCopy())).isEmpty();
+
+        node.redo().flip(RedoLog.FILE, TailDamage.endOf(node.redo().bytes(RedoLog.FILE)) - 1, 0);
+
+        assertThat(tornTailOf(node.redo()).orElseThrow()).startsWith("cut a torn tail off main.redo/redo.log at byte ");
+    }
+
+    private Optional<String> tornTailOf(SimDisk redo) throws IOException {
+        RedoReplay replay = new RedoReplay(redo, ScriptedJournals.REDO);
+        replay.completeIfMarked(shard.syncedCopy());
+        return replay.tornTail();
     }
 
     @Test

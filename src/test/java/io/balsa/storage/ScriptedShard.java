@@ -111,6 +111,12 @@ final class ScriptedShard {
         log().addAll(Collections.nCopies(count, term));
     }
 
+    /** Saves that all acknowledged entries are committed. */
+    void saveCommitted() throws IOException {
+        HistoryStore.open(disk, StorageIdentity.read(disk))
+                .saveCommitted(new EntryId(acknowledged, log().get(acknowledged)));
+    }
+
     private void truncate(int from) {
         beginVersion(from);
         journal.accept(new Journal.Truncate(epoch, from));

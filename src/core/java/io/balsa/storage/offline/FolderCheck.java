@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -57,8 +58,17 @@ public final class FolderCheck implements AutoCloseable {
      * @throws StorageException when the disk failed
      */
     public static FolderCheck of(Disk folder) {
+        return of(folder, Storage::open);
+    }
+
+    /** Reads and checks what a forced recovery would, which accepts a log that lacks committed entries. */
+    public static FolderCheck beforeRecovery(Disk folder) {
+        return of(folder, Storage::openAcceptingLoss);
+    }
+
+    private static FolderCheck of(Disk folder, BiFunction<Disk, StorageOptions, Storage> open) {
         try {
-            return new FolderCheck(folder.toString(), Storage.open(new CopyOnWriteDisk(folder), options(folder)));
+            return new FolderCheck(folder.toString(), open.apply(new CopyOnWriteDisk(folder), options(folder)));
         } catch (IOException e) {
             throw new StorageException("cannot read the data folder " + folder, e);
         }
@@ -145,7 +155,13 @@ public final class FolderCheck implements AutoCloseable {
     /** Returns the highest index that the folder knows as committed. Later entries may be committed too. */
     public long knownCommitted() {
         long inSnapshot = snapshot().map(found -> found.last().index()).orElse(0L);
-        return Math.max(storage.historyStore().current().committed().index(), inSnapshot);
+        long saved = storage.historyStore().current().committed().index();
+        return acceptedLoss().isPresent() ? last().index() : Math.max(saved, inSnapshot);
+    }
+
+    /** See {@link Storage#acceptedLoss}. */
+    public Optional<String> acceptedLoss() {
+        return storage.acceptedLoss();
     }
 
     public long firstIndex() {

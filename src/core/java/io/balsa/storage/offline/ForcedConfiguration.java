@@ -64,7 +64,7 @@ public final class ForcedConfiguration {
 
     /**
      * Appends a configuration to the log of a folder, after cutting off a torn tail, and forgets the storage ids of all
-     * peers.
+     * peers. The log may lack entries that the folder records as committed.
      *
      * @param options options of the server that the folder belongs to
      * @return the entry that holds the configuration
@@ -72,7 +72,7 @@ public final class ForcedConfiguration {
      * @throws CorruptionException when the folder is damaged; nothing was changed
      */
     public static EntryId recover(Disk folder, StorageOptions options, Configuration configuration) {
-        try (Storage storage = Storage.open(folder, options)) {
+        try (Storage storage = Storage.openAcceptingLoss(folder, options)) {
             long own = storage.identity().storageId();
             EntryId last = storage.log().last();
             long term = Math.max(storage.hardStateStore().current().currentTerm(), last.term());

@@ -16,6 +16,7 @@ import io.balsa.storage.offline.ForcedConfiguration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -27,6 +28,7 @@ final class GroupRecovery {
     private final Configuration wanted;
     private final EntryId last;
     private final long knownCommitted;
+    private final Optional<String> loss;
     private final Map<String, Object> json = new LinkedHashMap<>();
     private final TextTable details = new TextTable("WHAT", "FOUND");
     private boolean changed;
@@ -41,6 +43,7 @@ final class GroupRecovery {
         this.wanted = isShard ? Configuration.of(Map.of(settings.nodeId(), settings.address())) : settings.bootstrap();
         this.last = found.last();
         this.knownCommitted = found.knownCommitted();
+        this.loss = found.acceptedLoss();
         requireUsable(found, options);
         describe(found);
     }
@@ -51,13 +54,18 @@ final class GroupRecovery {
      * @throws Failure when it cannot be recovered with this configuration
      */
     static GroupRecovery check(Disk disk, NodeConfig config) {
-        try (FolderCheck found = FolderCheck.of(disk)) {
+        try (FolderCheck found = FolderCheck.beforeRecovery(disk)) {
             return new GroupRecovery(disk, found, config);
         }
     }
 
     String name() {
         return options.group();
+    }
+
+    /** Describes the committed entries that this folder is known to have lost, if any. */
+    Optional<String> loss() {
+        return loss.map(lacking -> "the disk has lost committed entries of " + name() + ": " + lacking);
     }
 
     void carryOut(int formatLevel) {
@@ -123,6 +131,7 @@ final class GroupRecovery {
         json.put("membersAfter", wanted.members());
         json.put("forgotten", forgotten);
         json.put("tornTail", found.tornTail());
+        loss.ifPresent(lacking -> json.put("loss", lacking));
         json.put("changed", false);
         details.row("folder", found)
                 .row(

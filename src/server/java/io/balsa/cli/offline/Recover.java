@@ -111,6 +111,7 @@ public final class Recover extends OfflineVerb {
     }
 
     private void carryOut(List<GroupRecovery> groups, NodeConfig config, Console console) {
+        groups.forEach(group -> group.loss().ifPresent(loss -> console.output().remark("warning: " + loss)));
         if (accepted && !dryRun) {
             int level = formatLevel(config.settings(), console);
             groups.forEach(group -> group.carryOut(level));

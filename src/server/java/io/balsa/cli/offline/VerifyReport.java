@@ -48,6 +48,7 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents, List<Store
         json.put("bytes", contents.bytes());
         json.put("history", found.history().describe());
         json.put("knownCommitted", found.knownCommitted());
+        json.put("redoLog", found.replaysRedoLog());
         json.put("syncedThrough", found.syncedThrough());
         json.put("snapshotIndex", found.snapshot().map(Snapshot::last).map(EntryId::index));
         json.put("configuration", found.configuration().map(at -> new Members(at.getKey(), at.getValue())));
@@ -83,6 +84,9 @@ record VerifyReport(FolderCheck found, FolderCheck.Contents contents, List<Store
                         found.configuration().map(VerifyReport::voters).orElse("none in the log"));
         if (found.finishesTruncation()) {
             table.row("truncation", "interrupted by a crash; the next start finishes it");
+        }
+        if (found.replaysRedoLog()) {
+            table.row("redo log", "has the newest entries; run log repair before you copy this folder alone");
         }
         Optional<String> cut = found.tornTail().map(tail -> "the next start would have " + tail);
         return table.row("torn tail", cut.orElse("none"))
