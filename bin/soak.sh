@@ -83,6 +83,7 @@ seeds() {
     longer DeadlineSeedsTest sim.deadlines=500
     longer ShardSeedsTest sim.shards=500
     longer RedoSeedsTest sim.redo=5000
+    longer DamagedTailSeedsTest sim.tails=500
     longer SetClientSeedsTest sim.sets=500
     longer IdleSeedsTest sim.idle=1000
     longer ResetSeedsTest sim.resets=1000
