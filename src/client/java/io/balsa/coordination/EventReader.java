@@ -62,12 +62,13 @@ public final class EventReader implements AutoCloseable {
 
     /**
      * Starts a reader for a handler that stores {@link Event#bookmark} in one transaction with its results, and so
-     * handles each event exactly once. It need store nothing for an event that has no result: the cluster keeps the
-     * events after the last bookmark that it has taken, and it gets them again after a restart.
+     * handles each event exactly once. It need store nothing for an event that has no result, and may store a batch of
+     * events at once. The cluster keeps all events after the stored bookmark.
      *
-     * @param stored returns the stored bookmark; null or "0" before the first. It is called whenever this instance
-     *     becomes active, after each failure, and once when a handler that has never taken a bookmark is idle. Delivery
-     *     then resumes at its result. It never runs beside the handler, and may block and throw, as the handler may
+     * @param stored discards what the handler has not committed, such as an open transaction or a batch, and returns
+     *     the stored bookmark; null or "0" before the first. <b>Delivery resumes at its result after every call.</b> It
+     *     is called when this instance becomes active, after each failure, and to confirm new events: 20 seconds after
+     *     the first, or after 512 KiB of them. It never runs beside the handler, and may block and throw
      */
     public static <E> EventReader start(
             TypedClient machine, String reader, Class<E> type, Callable<String> stored, Handler<E> handler) {

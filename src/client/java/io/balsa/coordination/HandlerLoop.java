@@ -68,7 +68,7 @@ final class HandlerLoop<E> {
         Executor blocking = task -> timers.environment()
                 .callbacks()
                 .execute(() -> OwnThreads.withLoader(thread.getContextClassLoader(), task));
-        return new ReaderInstance.Start.Stored(() -> CompletableFuture.supplyAsync(
+        return new ReaderInstance.Start.Resetting(() -> CompletableFuture.supplyAsync(
                 () -> {
                     CompletableFuture<Void> returned = new CompletableFuture<>();
                     reportIfSlow("reading its bookmark", returned);
@@ -139,7 +139,7 @@ final class HandlerLoop<E> {
         Optional<Throwable> failure = leaveHandler(event, call(event));
         failing.remove(NO_SHARD);
         if (failure.isPresent() && !closing.isDone()) {
-            reportIfRepeated(event.shard(), ReaderInstance.positionOf(event), "its handler", failure.get());
+            reportIfRepeated(event.shard(), event.position(), "its handler", failure.get());
             pauseAfter(event.shard(), "on the event at " + instance.placeOf(event), failure.get());
         }
     }

@@ -29,6 +29,9 @@ import java.util.function.Supplier;
  * events only while it is elected, and begins each term where the reader has got to by then. It repeats what may
  * succeed later, and tells an orderly end of the client from a failure.
  *
+ * <p>A reader without a stored bookmark confirms what the program confirms. One with a stored bookmark confirms only
+ * what a fetch of that bookmark has shown, at the times that {@link BookmarkChecks} chooses.
+ *
  * <p>One call of {@link #next} may be under way at a time. Any thread may confirm and close.
  *
  * @param <E> the type of the events
@@ -40,7 +43,8 @@ public final class ReaderInstance<E> {
 
     private static final Bookmarks NOTHING = Bookmarks.CONFIRMED;
     private static final Duration WAIT = Duration.ofMinutes(1);
-    private static final Duration IDLE = Duration.ofSeconds(5);
+    private static final Duration CHECK_STORED = Duration.ofSeconds(1);
+    private static final Duration CHECK_RESETTING = Duration.ofSeconds(20);
     private static final Duration ABRUPT_DRAIN = Duration.ofSeconds(2);
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
 
@@ -54,7 +58,7 @@ public final class ReaderInstance<E> {
     private final boolean registersAtOnce;
     private final ReaderFailures failures;
     private final ReaderElection election;
-    private final TakenBookmarks taken = new TakenBookmarks(this::warnOfNoBookmark);
+    private final BookmarkChecks checks;
     private final Queue<Event<E>> fetched = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
@@ -66,6 +70,12 @@ public final class ReaderInstance<E> {
 
     /** Null before the first subscription. */
     private volatile EventSubscription<E> events;
+
+    /** The open request of {@link #events}, if there is one. It stays open during a check of the bookmark. */
+    private volatile Optional<CompletableFuture<List<Event<E>>>> asked = Optional.empty();
+
+    /** Completes when a {@link Start.Resetting} bookmark is to be fetched before the next event. */
+    private volatile CompletableFuture<Void> checkDue = new CompletableFuture<>();
 
     private volatile boolean wasRegistered;
 
@@ -100,8 +110,17 @@ public final class ReaderInstance<E> {
         /** After a bookmark that the program has read once. */
         record At(Bookmarks bookmark) implements Start {}
 
-        /** After the bookmark that the program has stored when a term begins. Null stands for none. */
+        /**
+         * After the bookmark that the program has stored when a term begins. Null stands for none. Fetching it has no
+         * effect, so the reader also does that while the program handles events.
+         */
         record Stored(Supplier<? extends CompletionStage<String>> bookmark) implements Start {}
+
+        /**
+         * Like {@link Stored}, but a fetch discards the program's uncommitted results. So the reader fetches only
+         * between two events, and always resumes at the result.
+         */
+        record Resetting(Supplier<? extends CompletionStage<String>> bookmark) implements Start {}
     }
 
     /** @throws IllegalArgumentException as {@link TypedClient#events} does */
@@ -110,7 +129,10 @@ public final class ReaderInstance<E> {
         this.timers = connection.runtime().timers();
         this.client = client;
         this.name = name;
-        this.subscriptions = client.subscriptions(name, type, this::onRead);
+        this.checks = from instanceof Start.Resetting
+                ? new BookmarkChecks(timers, CHECK_RESETTING, () -> checkDue.complete(null))
+                : new BookmarkChecks(timers, CHECK_STORED, this::checkInBackground);
+        this.subscriptions = client.subscriptions(name, type, checks::onRead);
         this.description = "the reader \"" + name + "\""
                 + client.set()
                         .or(connection.runtime()::shard)
@@ -124,17 +146,20 @@ public final class ReaderInstance<E> {
                 refused -> failures.warn(
                         "reads without an election, so other instances may read too", refused.getMessage()));
         this.registersAtOnce = from instanceof Start.At;
+        this.start = () -> bookmarkOf(from);
         if (from instanceof Start.At at) {
-            this.start = () -> CompletableFuture.completedFuture(resumed(at.bookmark()));
             this.events = subscriptions.apply(at.bookmark()); // so that events are kept during the election
             this.begunAt = at.bookmark();
-
-        } else {
-            this.start = () -> ((Start.Stored) from)
-                    .bookmark()
-                    .get()
-                    .thenApply(text -> Bookmarks.parse(text == null || text.isBlank() ? "0" : text));
         }
+    }
+
+    private CompletionStage<Bookmarks> bookmarkOf(Start from) {
+        if (from instanceof Start.At at) {
+            return CompletableFuture.completedFuture(resumed(at.bookmark()));
+        }
+        return (from instanceof Start.Stored stored ? stored.bookmark() : ((Start.Resetting) from).bookmark())
+                .get()
+                .thenApply(text -> Bookmarks.parse(text == null || text.isBlank() ? "0" : text));
     }
 
     private Bookmarks resumed(Bookmarks first) {
@@ -158,19 +183,67 @@ public final class ReaderInstance<E> {
             continueAfter(election.campaign(), result);
         } else if (!isSubscribed) {
             continueAfter(subscribeAgain(), result);
+        } else if (checkDue.isDone()) {
+            continueAfter(start.get().thenAccept(this::onReset), result);
         } else if (fetched.isEmpty()) {
-            continueAfter(events.next(taken.isHabitInDoubt() ? IDLE : WAIT).thenAccept(this::onFetched), result);
+            continueAfter(awaitEventsOrCheck(), result);
         } else {
             result.complete(Optional.of(handOut(fetched.remove())));
         }
+    }
+
+    private CompletionStage<?> awaitEventsOrCheck() {
+        CompletableFuture<List<Event<E>>> request =
+                asked.orElseGet(() -> events.next(WAIT).toCompletableFuture());
+        asked = Optional.of(request);
+        return CompletableFuture.anyOf(request, checkDue).thenRun(() -> {
+            if (request.isDone()) {
+                asked = Optional.empty();
+                onFetched(request.join());
+            }
+        });
+    }
+
+    /** The program has discarded all results after this bookmark, so it gets those events again. */
+    private void onReset(Bookmarks stored) {
+        Bookmarks handled = confirmed;
+        checks.onChecked(stored);
+        checkDue = new CompletableFuture<>();
+        if (stored.within(handled).equals(handled) && !handled.areBehind(stored)) {
+            sendConfirmation(handled);
+        } else {
+            subscribe(stored, handled);
+        }
+    }
+
+    private void checkInBackground() {
+        Bookmarks handled = confirmed;
+        Future<?> unused = CompletableFuture.completedFuture(closed)
+                .thenCompose(isClosed -> isClosed ? CompletableFuture.completedFuture(NOTHING) : start.get())
+                .whenComplete((stored, failure) -> {
+                    if (failure != null) {
+                        failures.warn("cannot read its bookmark, so its events are kept", String.valueOf(failure));
+                    }
+                    if (!closed) {
+                        onChecked(failure == null ? stored.within(handled) : NOTHING);
+                    }
+                });
+    }
+
+    private void onChecked(Bookmarks covered) {
+        if (checks.onChecked(covered)) {
+            sendConfirmation(covered);
+        }
+        checks.repeatIfBehind();
     }
 
     /** The bookmark of the event also covers what an earlier term has handed out in other shards. */
     private Event<E> handOut(Event<E> next) {
         Bookmark last = handedOut.in(next.shard());
         if (last.hasSource() && last.source() != next.source()) { // the cluster was set up anew
-            forgetHandedOut();
+            handedOut = NOTHING;
             confirmed = NOTHING;
+            checks.onResumed(NOTHING);
         }
         Event<E> event = next.in(next.shard(), next.before().atLeast(handedOut));
         handedOut = event.bookmarks();
@@ -178,16 +251,7 @@ public final class ReaderInstance<E> {
         if (event.position() <= confirmed.in(event.shard()).position()) { // it was rewound, or has another source
             confirmed = NOTHING;
         }
-        if (registersAtOnce) {
-            return event;
-        }
-        taken.onHandedOut(event.bookmarks());
-        return event.observedBy(this::onTaken);
-    }
-
-    private void forgetHandedOut() {
-        handedOut = NOTHING;
-        taken.clear();
+        return event;
     }
 
     private void continueAfter(CompletionStage<?> step, CompletableFuture<Optional<Event<E>>> result) {
@@ -239,22 +303,25 @@ public final class ReaderInstance<E> {
     /** Events that are held come again, with all later ones. So a stream first finishes those that it is handling. */
     private CompletionStage<Void> subscribeBy(long deadline) {
         Bookmarks handled = confirmed;
-        if (taken.holdsEvents() && handled.areBehind(handedOut) && !closed && !timers.hasPassed(deadline)) {
+        if (checks.holdsEvents() && handled.areBehind(handedOut) && !closed && !timers.hasPassed(deadline)) {
             return timers.pause(BETWEEN_CHECKS).thenCompose(over -> subscribeBy(deadline));
         }
-        taken.onFetching();
-        return start.get().thenAccept(after -> subscribe(after, handled));
+        return start.get().thenAccept(after -> {
+            checks.onResumed(after);
+            checkDue = new CompletableFuture<>();
+            subscribe(after, handled);
+        });
     }
 
     /** @param handled what the program had confirmed before it fetched its bookmark */
     private synchronized void subscribe(Bookmarks after, Bookmarks handled) {
         if (!closed) {
             Optional.ofNullable(events).ifPresent(EventSubscription::close);
+            asked = Optional.empty();
             fetched.clear();
             if (!registersAtOnce && after.areBehind(handled)) { // the program may have lost results
-                forgetHandedOut();
+                handedOut = NOTHING;
             }
-            taken.onFetched(after);
             events = subscriptions.apply(after);
             pauses.values().removeIf(CompletableFuture::isDone);
             pauses.forEach(events::postpone);
@@ -267,9 +334,6 @@ public final class ReaderInstance<E> {
         failures.onAnswer();
         wasRegistered = true;
         refusedAt = Bookmarks.CONFIRMED;
-        if (some.isEmpty() && !confirmed.areBehind(handedOut) && taken.onIdle()) {
-            isSubscribed = false;
-        }
         boolean isConfirmationLost = false;
         for (Event<E> event : some) {
             failures.onEvents();
@@ -279,8 +343,8 @@ public final class ReaderInstance<E> {
                 isConfirmationLost = true; // with an earlier term
             }
         }
-        if (isConfirmationLost) {
-            sendConfirmation(registersAtOnce ? confirmed : taken.confirmable());
+        if (isConfirmationLost && registersAtOnce) {
+            sendConfirmation(confirmed);
         }
     }
 
@@ -311,30 +375,11 @@ public final class ReaderInstance<E> {
         Bookmarks handled = event.bookmarks();
         if (registersAtOnce) {
             sendConfirmation(handled);
-        } else if (taken.onHandled(handled)) {
-            sendConfirmation(taken.confirmable());
+        } else {
+            checks.onHandled(handled);
         }
         confirmed = handled;
         checkDrained();
-    }
-
-    private void onTaken(Event<?> event, boolean isPosition) {
-        if (taken.onTaken(event.bookmarks(), isPosition) && !left.isDone()) {
-            sendConfirmation(taken.confirmable());
-        }
-    }
-
-    private void onRead(int bytes, boolean isWanted) {
-        if (taken.onRead(bytes, isWanted) && !left.isDone()) {
-            sendConfirmation(taken.confirmable());
-        }
-    }
-
-    private void warnOfNoBookmark() {
-        failures.warn(
-                "has read " + TakenBookmarks.MOST_HELD + " events, or 16 MB, without taking a bookmark",
-                "they are no longer kept, so it cannot restart before it has stored a later one. Let it ask only for"
-                        + " the kinds of events that have results");
     }
 
     private void checkDrained() {
@@ -366,7 +411,7 @@ public final class ReaderInstance<E> {
      * @param yields whether another instance gets a chance first
      */
     CompletionStage<?> rewind(boolean yields) {
-        forgetHandedOut();
+        handedOut = NOTHING;
         isSubscribed = false;
         return yields ? lastConfirmation.thenCompose(ended -> election.resign()) : lastConfirmation;
     }
@@ -411,6 +456,7 @@ public final class ReaderInstance<E> {
             closed = true;
         }
         election.endCampaign();
+        checks.cancel();
         Optional.ofNullable(events).ifPresent(EventSubscription::close);
         checkDrained();
         Future<?> unused = drainWithin(SLOW)
@@ -422,13 +468,8 @@ public final class ReaderInstance<E> {
 
     /** Returns the words with which an operator finds an event. */
     public String placeOf(Event<E> event) {
-        return "position " + positionOf(event)
+        return "position " + event.position()
                 + client.set().map(set -> " of " + set + "-" + event.shard()).orElse("");
-    }
-
-    /** Unlike {@link Event#position}, this does not count as the program's taking it. */
-    static long positionOf(Event<?> event) {
-        return event.bookmarks().in(event.shard()).position();
     }
 
     public CompletionStage<?> whenClosed() {

@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.balsa.InternalApi;
 import io.balsa.typed.protocol.Bookmark;
 import io.balsa.typed.protocol.Bookmarks;
@@ -9,7 +8,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * An event that a handler has emitted, as a reader gets it.
@@ -25,7 +23,6 @@ import java.util.function.BiConsumer;
  * @param shard the number of its shard, for the reader of a set; otherwise 0. Each shard has its own positions, indexes
  *     and log time
  * @param before for Balsa's own use; see {@link #bookmark}
- * @param observer for Balsa's own use; see {@link #bookmark}
  * @param <E> the type of the events
  */
 public record Event<E>(
@@ -37,48 +34,9 @@ public record Event<E>(
         long dateMillis,
         long source,
         int shard,
-        Bookmarks before,
-        @JsonIgnore Observer observer) {
-    /** Learns that the program has taken the bookmark or the position of an event. A serialized copy does nothing. */
+        Bookmarks before) {
     @InternalApi
-    public static final class Observer {
-        private final transient BiConsumer<Event<?>, Boolean> action;
-
-        private Observer() {
-            this(null);
-        }
-
-        private Observer(BiConsumer<Event<?>, Boolean> action) {
-            this.action = action;
-        }
-
-        private void onTaken(Event<?> event, boolean isPosition) {
-            if (action != null) {
-                action.accept(event, isPosition);
-            }
-        }
-    }
-
-    private static final Observer NONE = new Observer();
-
-    @InternalApi
-    public Event {
-        observer = observer == null ? NONE : observer;
-    }
-
-    @InternalApi
-    public Event(
-            long position,
-            long index,
-            long time,
-            int version,
-            E value,
-            long dateMillis,
-            long source,
-            int shard,
-            Bookmarks before) {
-        this(position, index, time, version, value, dateMillis, source, shard, before, NONE);
-    }
+    public Event {}
 
     /** An event without a date, for example for a test. */
     public Event(long position, long index, long time, int version, E value) {
@@ -99,34 +57,9 @@ public record Event<E>(
      * Returns the string that a reader stores to resume after this event, at most 32 characters of ASCII. For the
      * reader of a set it covers all shards, and has up to 33 characters for each. Unlike a position, it is refused by
      * every other state machine, shard and cluster. It stays valid through a restore.
-     *
-     * <p>Take it only to store it. A reader with a stored bookmark confirms events up to the last bookmark that the
-     * program has taken, and delivers the later ones again after a restart.
      */
     public String bookmark() {
-        observer.onTaken(this, false);
         return bookmarks().toString();
-    }
-
-    /** For a program that has never used a bookmark, taking the position counts as taking the {@link #bookmark}. */
-    @Override
-    public long position() {
-        observer.onTaken(this, true);
-        return position;
-    }
-
-    /** @param onTaken gets the event, and whether only its position was taken */
-    @InternalApi
-    public Event<E> observedBy(BiConsumer<Event<?>, Boolean> onTaken) {
-        Observer other = new Observer(onTaken);
-        return new Event<>(position, index, time, version, value, dateMillis, source, shard, before, other);
-    }
-
-    @InternalApi
-    @JsonIgnore
-    @Override
-    public Observer observer() {
-        return observer;
     }
 
     @InternalApi
@@ -167,13 +100,6 @@ public record Event<E>(
     @Override
     public int hashCode() {
         return compared().hashCode();
-    }
-
-    @Override
-    public String toString() {
-        return "Event[position=" + position + ", index=" + index + ", time=" + time + ", version=" + version
-                + ", value=" + value + ", dateMillis=" + dateMillis + ", source=" + source + ", shard=" + shard
-                + ", before=" + before + "]";
     }
 
     private List<Object> compared() {

@@ -249,8 +249,7 @@ public final class ReaderRequests {
                         "the reader \"" + reader + "\" needs the events after position " + wanted + ", but those up to "
                                 + reply.position() + " were confirmed and are removed: its stored position is too old,"
                                 + " or another process has read under its name. To go on without these events,"
-                                + " begin after position " + reply.position() + ". A handler must take the bookmark"
-                                + " of an event only to store it");
+                                + " begin after position " + reply.position());
             case UNKNOWN_POSITION ->
                 throw new RefusedException(
                         Refusal.OUT_OF_RANGE,

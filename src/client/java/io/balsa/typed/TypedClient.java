@@ -27,9 +27,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -277,18 +277,18 @@ public final class TypedClient {
     }
 
     private <E> Function<Bookmarks, EventSubscription<E>> subscriptions(String reader, Class<E> type) {
-        return subscriptions(reader, type, (bytes, isWanted) -> {});
+        return subscriptions(reader, type, bytes -> {});
     }
 
     /**
      * Checks the name and the type, and returns what subscribes after a bookmark. Once a group has known the reader, a
      * later subscription does not add it again, which could skip events.
      *
-     * @param onRead gets the size of each event in bytes, and whether it is of the type
+     * @param onRead gets the size of each event in bytes, even if it is of another type
      */
     @InternalApi
     public <E> Function<Bookmarks, EventSubscription<E>> subscriptions(
-            String reader, Class<E> type, BiConsumer<Integer, Boolean> onRead) {
+            String reader, Class<E> type, IntConsumer onRead) {
         String name = new EffectRequest.RemoveReader(reader).reader();
         WantedEvents<E> wanted = new WantedEvents<>(type, codecs, onRead);
         Set<Group> known = ConcurrentHashMap.newKeySet();

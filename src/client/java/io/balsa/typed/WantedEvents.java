@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,10 +17,10 @@ final class WantedEvents<E> {
     private final Class<E> type;
     private final RecordFormats formats;
     private final Set<String> others;
-    private final BiConsumer<Integer, Boolean> onRead;
+    private final IntConsumer onRead;
 
     /** @throws IllegalArgumentException as {@link RecordFormats#with} does */
-    WantedEvents(Class<E> type, Codecs codecs, BiConsumer<Integer, Boolean> onRead) {
+    WantedEvents(Class<E> type, Codecs codecs, IntConsumer onRead) {
         this.onRead = onRead;
         this.type = type;
         this.formats = RecordFormats.NONE.with(type, codecs, Codecs.Use.VALUE);
@@ -47,8 +47,7 @@ final class WantedEvents<E> {
      * @param event the name of its record, a blank, and the record
      */
     Optional<E> decode(byte[] event) throws IOException {
-        boolean isWanted = includes(event);
-        onRead.accept(event.length, isWanted);
-        return isWanted ? Optional.of(type.cast(formats.decode(event))) : Optional.empty();
+        onRead.accept(event.length);
+        return includes(event) ? Optional.of(type.cast(formats.decode(event))) : Optional.empty();
     }
 }

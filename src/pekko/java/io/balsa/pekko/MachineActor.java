@@ -165,8 +165,9 @@ public final class MachineActor {
         /**
          * Returns this message for a subscriber that stores each event's bookmark together with its results.
          *
-         * @param stored fetches that bookmark whenever this instance becomes active; "0" before the first. It runs
-         *     outside the subscriber, and must neither block nor use its state
+         * @param stored fetches the committed bookmark; "0" before the first. It is called whenever this instance
+         *     becomes active, and about once a second while events arrive, because the cluster keeps all events after
+         *     its result. It runs beside the subscriber, and must not block, change anything, or use its state
          */
         public SubscribeToEvents<E> after(Supplier<? extends CompletionStage<String>> stored) {
             Start from = new Start.Stored(Objects.requireNonNull(stored, "stored"));

@@ -9,7 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** A clock and timers that move only when the test says so. */
-final class ManualTimers implements ClientEnvironment {
+public final class ManualTimers implements ClientEnvironment {
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueMillis));
     private long nowMillis;
 
@@ -27,7 +27,7 @@ final class ManualTimers implements ClientEnvironment {
         return timer;
     }
 
-    void passMillis(long millis) {
+    public void passMillis(long millis) {
         long end = nowMillis + millis;
         while (!timers.isEmpty() && timers.peek().dueMillis() <= end) {
             Timer next = timers.remove();

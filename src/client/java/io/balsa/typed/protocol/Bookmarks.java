@@ -73,6 +73,23 @@ public record Bookmarks(List<Bookmark> all) {
                 .toList());
     }
 
+    /**
+     * Returns how much of the handled events this stored bookmark covers: the earlier place of each shard. It covers
+     * nothing if it is from another source.
+     */
+    public Bookmarks within(Bookmarks handled) {
+        boolean isForeign = all.size() != handled.all.size()
+                || IntStream.range(0, all.size())
+                        .anyMatch(shard -> in(shard).hasSource()
+                                && in(shard).source() != handled.in(shard).source());
+        return isForeign
+                ? CONFIRMED
+                : new Bookmarks(IntStream.range(0, all.size())
+                        .mapToObj(shard ->
+                                in(shard).position() < handled.in(shard).position() ? in(shard) : handled.in(shard))
+                        .toList());
+    }
+
     @Override
     public String toString() {
         return all.stream()

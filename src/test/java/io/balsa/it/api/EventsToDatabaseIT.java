@@ -11,7 +11,6 @@ import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
-import io.balsa.typed.Readers;
 import io.balsa.typed.TypedClient;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -76,10 +75,9 @@ final class EventsToDatabaseIT {
         programs.start("copy", command);
         jobs.addAll(letDie(queue));
         crashLeader(cluster);
-        Waiting.await("all are confirmed", () -> {
-            Readers all = join(queue.readers());
-            return all.newest() == jobs.size() && all.kept() == 0;
-        });
+        Waiting.await(
+                "all are written",
+                () -> numbers(sql, "select count(*) from dead").get(0) >= jobs.size());
         return jobs;
     }
 

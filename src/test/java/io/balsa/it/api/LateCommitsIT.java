@@ -2,7 +2,6 @@ package io.balsa.it.api;
 
 import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.coordination.EventReader;
 import io.balsa.it.fixture.Auction;
@@ -13,14 +12,16 @@ import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestClusterExtension;
 import io.balsa.typed.Event;
 import io.balsa.typed.TypedClient;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A handler commits after every second sale, and its program ends in the middle of a transaction. */
+/** Handlers that commit several events at once. */
 @Tag("light")
 final class LateCommitsIT {
     private static final String READER = "invoices";
@@ -34,6 +35,7 @@ final class LateCommitsIT {
     private final List<String> pending = new CopyOnWriteArrayList<>();
     private final List<String> committed = new CopyOnWriteArrayList<>();
     private volatile String bookmark = "0";
+    private Runnable discard = pending::clear;
 
     @AfterEach
     void removeReader() {
@@ -50,16 +52,58 @@ final class LateCommitsIT {
     }
 
     @Test
-    void aBookmarkThatWasWrittenButNotCommittedIsMissed() {
-        EventReader.Handler<Sold> writesEachBookmark = event -> {
-            assertThat(event.bookmark()).isNotEqualTo(bookmark);
+    void askingForABookmarkOrAPositionConfirmsNothing() {
+        EventReader.Handler<Sold> logsBoth = event -> {
+            assertThat(event.bookmark()).startsWith(event.position() + "@");
             write(event);
         };
-        run(writesEachBookmark, "a", "b", "c");
-        assertThat(committed).containsExactly("a", "b");
+        run(logsBoth, "a", "b", "c");
 
-        try (EventReader reader = EventReader.start(lots, READER, Sold.class, this::rollBack, writesEachBookmark)) {
-            assertThatThrownBy(() -> join(reader.whenStopped())).hasMessageContaining("its stored position is too old");
+        run(logsBoth, "d");
+
+        assertThat(committed).containsExactly("a", "b", "c", "d");
+    }
+
+    @Test
+    void aFailedCommitOfEarlierEventsLosesNone() {
+        List<Event<Sold>> batch = new CopyOnWriteArrayList<>();
+        AtomicBoolean fails = new AtomicBoolean(true);
+        EventReader.Handler<Sold> commitsBeforeAdding = event -> {
+            if (batch.size() == 2) {
+                String last = batch.get(1).bookmark();
+                if (fails.getAndSet(false)) {
+                    throw new SQLException("a deadlock");
+                }
+                batch.forEach(sold -> committed.add(sold.value().lot()));
+                bookmark = last;
+                batch.clear();
+            }
+            batch.add(event);
+            handled.add(event.value().lot());
+        };
+        discard = batch::clear;
+
+        run(commitsBeforeAdding, "a", "b", "c", "d", "e");
+
+        assertThat(committed).containsExactly("a", "b", "c", "d");
+    }
+
+    /** A large event makes the reader fetch the bookmark after the third sale, which discards that one. */
+    @Test
+    void aCheckInTheMiddleOfABatchConfirmsTheCommittedEventsAndRepeatsTheOthers() {
+        try (EventReader reader = EventReader.start(lots, READER, Sold.class, this::rollBack, this::write)) {
+            NODE.cluster()
+                    .await("the reader", () -> !join(lots.readers()).readers().isEmpty());
+            List.of("a", "b", "c").forEach(lot -> join(lots.submit(new Sell(lot))));
+            NODE.cluster().await("the third sale", () -> handled.contains("c"));
+            join(lots.submit(new Bid("x".repeat(600_000))));
+            NODE.cluster().await("the check", () -> join(lots.readers()).kept() <= 2);
+
+            join(lots.submit(new Sell("d")));
+
+            NODE.cluster().await("the last sale", () -> handled.contains("d"));
+            assertThat(committed).containsExactly("a", "b", "c", "d");
+            assertThat(reader.whenStopped()).isNotDone();
         }
     }
 
@@ -88,7 +132,7 @@ final class LateCommitsIT {
 
     /** Fetches the bookmark as the manual's example does. */
     private String rollBack() {
-        pending.clear();
+        discard.run();
         return bookmark;
     }
 }

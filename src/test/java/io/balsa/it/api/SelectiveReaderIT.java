@@ -53,6 +53,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class SelectiveReaderIT {
     private static final String READER = "invoices";
 
+    /** An event with this text makes a reader fetch its bookmark at once. */
+    private static final String LARGE = "x".repeat(600_000);
+
     @RegisterExtension
     static final TestClusterExtension NODE =
             TestClusterExtension.of(TestCluster.of(Auction::new).nodes(1).shards("lots", 2, Auction::new));
@@ -63,6 +66,7 @@ final class SelectiveReaderIT {
     private final List<News> handled = new CopyOnWriteArrayList<>();
     private final AtomicReference<String> stored = new AtomicReference<>("0");
     private List<Raised> lastBids = List.of();
+    private String newest;
 
     @AfterEach
     void removeReader() {
@@ -77,7 +81,10 @@ final class SelectiveReaderIT {
 
     @Test
     void aReaderAsksForOneKindOfEventAndKeepsNoOthers() throws Exception {
-        survivesRestartsButNoLoss(set, Sold.class, () -> join(set.readers()).kept() == 0);
+        survivesRestartsButNoLoss(set, Sold.class, () -> true);
+
+        stored.set(newest);
+        run(set, Sold.class, List.of(), () -> join(set.readers()).kept() == 0);
     }
 
     private void survivesRestartsButNoLoss(TypedClient lots, Class<? extends News> type, BooleanSupplier isThrough)
@@ -86,9 +93,10 @@ final class SelectiveReaderIT {
         run(lots, type, List.of("a"), isThrough);
         String backup = stored.get();
         run(lots, type, List.of("b", "c"), isThrough);
-        assertThat(invoices).containsExactlyInAnyOrder("a", "b", "c");
+        run(lots, type, List.of("d"), isThrough);
+        assertThat(invoices).containsExactlyInAnyOrder("a", "b", "c", "d");
 
-        stored.set(backup);
+        newest = stored.getAndSet(backup);
         EventReader restored = EventReader.start(lots, READER, type, stored::get, this::invoice);
         assertThatThrownBy(() -> join(restored.whenStopped())).hasMessageContaining("its stored position is too old");
     }
@@ -111,26 +119,23 @@ final class SelectiveReaderIT {
     }
 
     @Test
-    void otherKindsDoNotPileUpBehindAnEventWithoutAResult() {
-        try (EventReader reader =
-                EventReader.start(group, READER, Sold.class, stored::get, event -> handled.add(event.value()))) {
-            NODE.cluster()
-                    .await("the reader", () -> !join(group.readers()).readers().isEmpty());
-            join(group.submit(new Sell("a")));
+    void otherKindsAreConfirmedWithTheStoredEventBeforeThem() {
+        keepBids();
+        join(group.submit(new Sell("a")));
+        try (EventReader reader = EventReader.start(group, READER, Sold.class, stored::get, this::invoice)) {
             NODE.cluster().await("the event", () -> !handled.isEmpty());
 
-            for (int bid = 0; bid < 40; bid++) {
-                join(group.submit(new Bid("x".repeat(500_000))));
-            }
+            join(group.submit(new Bid(LARGE)));
 
             NODE.cluster().await("the confirmation", () -> join(group.readers()).kept() == 0);
+            assertThat(handled).hasSize(1);
             assertThat(reader.whenStopped()).isNotDone();
         }
     }
 
     @Test
     void aHandlerThatStoresBarePositionsConfirmsThem() {
-        keepBids("a", "b");
+        keepBids(LARGE);
         EventReader.Handler<News> stores = event -> stored.set(Long.toString(event.position()));
 
         try (EventReader reader = EventReader.start(group, READER, News.class, stored::get, stores)) {
@@ -140,19 +145,26 @@ final class SelectiveReaderIT {
     }
 
     @Test
-    void aProgramThatKeepsItsEventsHasThemConfirmedToo() {
-        List<Event<News>> kept = new CopyOnWriteArrayList<>();
-        Callable<String> last =
-                () -> kept.isEmpty() ? "0" : kept.get(kept.size() - 1).bookmark();
-        keepBids("a", "b");
+    void aStreamOfASetConfirmsWhatItHasStoredAndGetsNothingTwice() {
+        Start from = new Start.Stored(() -> CompletableFuture.completedFuture(stored.get()));
+        ReaderInstance<News> stream = new ReaderInstance<>(set, READER, News.class, from, new Log(EventReader.class));
+        try {
+            CompletionStage<Optional<Event<News>>> first = stream.next();
+            NODE.cluster()
+                    .await("the reader", () -> !join(set.readers()).readers().isEmpty());
+            List.of(new Sell("a"), new Bid("a")).forEach(command -> join(set.submit(command)));
+            Event<News> sold = join(first).orElseThrow();
+            invoice(sold);
+            stream.confirm(sold);
+            stream.confirm(join(stream.next()).orElseThrow());
 
-        try (EventReader reader = EventReader.start(group, READER, News.class, last, kept::add)) {
-            NODE.cluster().await("the first ones", () -> join(group.readers()).kept() == 0);
-            join(group.submit(new Bid("c")));
-            NODE.cluster().await("a later one", () -> join(group.readers()).kept() == 0);
+            NODE.cluster().await("the confirmation", () -> join(set.readers()).kept() < 2);
 
-            assertThat(kept).hasSize(3);
-            assertThat(reader.whenStopped()).isNotDone();
+            assertThat(join(set.readers()).kept()).isOne();
+            join(set.submit(new Sell("b")));
+            assertThat(join(stream.next()).orElseThrow().value()).isEqualTo(new Sold("b"));
+        } finally {
+            join(stream.close());
         }
     }
 
@@ -274,7 +286,7 @@ final class SelectiveReaderIT {
 
     private void sellAndBid(TypedClient lots, String lot) throws Exception {
         join(lots.submit(new Sell(lot)));
-        join(lots.submit(new Bid(lot)));
+        join(lots.submit(new Bid(LARGE)));
         try (EventReader reader = EventReader.start(lots, READER, Sold.class, stored::get, this::invoice)) {
             Waiting.await(lot, () -> join(lots.readers()).kept() <= 1);
             assertThat(reader.whenStopped()).isNotDone();

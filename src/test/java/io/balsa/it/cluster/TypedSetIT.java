@@ -90,7 +90,9 @@ final class TypedSetIT {
                     () -> stored.isEmpty() ? "0" : stored.get(stored.size() - 1).bookmark(),
                     event -> {
                         stored.add(event);
-                        assertThat(stored.size() % 9).as("a failure on purpose").isNotZero();
+                        assertThat(stored.size() % 9 == 0 || stored.size() == expected.size())
+                                .as("a failure on purpose")
+                                .isFalse();
                     })) {
                 cluster.await(
                         "all are confirmed",

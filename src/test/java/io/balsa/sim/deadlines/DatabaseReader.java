@@ -78,7 +78,7 @@ final class DatabaseReader {
                 TypedClient.of(process.connection()),
                 "database",
                 Line.class,
-                new ReaderInstance.Start.Stored(this::fetchBookmark),
+                new ReaderInstance.Start.Resetting(this::fetchBookmark),
                 new Log(DatabaseReader.class));
         read();
     }
