@@ -24,7 +24,7 @@ import subprocess
 import sys
 
 HOME = pathlib.Path(__file__).resolve().parents[3]
-SOURCES = [HOME / f"src/{module}/java/io/balsa" for module in ("core", "client", "persistence")]
+SOURCES = [HOME / f"src/{module}/java/io/balsa" for module in ("core", "client", "pekko", "persistence")]
 SCENARIOS = HOME / "src/test/java/io/balsa/schedule/Scenarios.java"
 WORK = HOME / "target/mutants"
 # Most bugs are caught within so many seeds, before the optimizing compiler would have earned what it costs.

@@ -9,7 +9,7 @@ import io.balsa.coordination.ReaderInstance;
 import io.balsa.coordination.ReaderInstance.Start;
 import io.balsa.model.LogEntry;
 import io.balsa.threads.Log;
-import io.balsa.typed.Event;
+import io.balsa.threads.Waits;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.protocol.Bookmarks;
 import java.time.Duration;
@@ -18,12 +18,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Supervision;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -99,7 +101,9 @@ public final class BalsaStreams {
      * Like {@link #events(TypedClient, String, Class)}, but for a reader that stores each event's bookmark with its
      * results.
      *
-     * @param stored fetches that bookmark whenever this stream becomes active; "0" before the first. It must not block
+     * @param stored fetches the committed bookmark; "0" before the first. It is called whenever this stream becomes
+     *     active, and about once a second while events arrive, because the cluster keeps all events after its result.
+     *     It runs beside the stream, and must neither block nor change anything
      */
     public static <E> Source<EventDelivery<E>, NotUsed> events(
             TypedClient machine, String reader, Class<E> type, Supplier<? extends CompletionStage<String>> stored) {
@@ -132,12 +136,7 @@ public final class BalsaStreams {
     }
 
     private static <E> CompletionStage<Optional<EventDelivery<E>>> nextDelivery(ReaderInstance<E> reader) {
-        CompletableFuture<Optional<EventDelivery<E>>> next = new CompletableFuture<>();
-        Function<Event<E>, EventDelivery<E>> delivery = event -> EventDelivery.of(event, () -> reader.confirm(event));
-        reader.next()
-                .handle((event, failure) ->
-                        failure == null ? next.complete(event.map(delivery)) : next.completeExceptionally(failure));
-        return next;
+        return reader.next().thenApply(next -> next.map(event -> EventDelivery.of(event, () -> reader.confirm(event))));
     }
 
     /**
@@ -163,16 +162,36 @@ public final class BalsaStreams {
             Supplier<S> open,
             Function<S, CompletionStage<Optional<T>>> read,
             Consumer<S> close) {
-        return stopping(resource(open, read, close), connection);
+        return stopping(resource(open, read, close).map(StatusReply::getValue), connection);
     }
 
-    static <S, T> Source<T, NotUsed> resource(
+    /**
+     * Returns the results of a subscription's reads. A failure is the last element, because the failure of a stream
+     * would overtake the elements that were read ahead, and a gap would not name them.
+     */
+    static <S, T> Source<StatusReply<T>, NotUsed> resource(
             Supplier<S> open, Function<S, CompletionStage<Optional<T>>> read, Consumer<S> close) {
         return Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(open.get()), read::apply, subscription -> {
-                    close.accept(subscription);
+                () -> CompletableFuture.completedFuture(new Opened<>(open.get(), new AtomicBoolean())),
+                opened -> opened.next(read),
+                opened -> {
+                    close.accept(opened.subscription());
                     return CompletableFuture.completedFuture(Done.done());
                 });
+    }
+
+    private record Opened<S>(S subscription, AtomicBoolean hasFailed) {
+        <T> CompletionStage<Optional<StatusReply<T>>> next(Function<S, CompletionStage<Optional<T>>> read) {
+            if (hasFailed.get()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            return read.apply(subscription).handle((element, failure) -> {
+                hasFailed.set(failure != null);
+                return failure == null
+                        ? element.map(StatusReply::success)
+                        : Optional.of(StatusReply.error(Waits.causeOf(failure)));
+            });
+        }
     }
 
     /** Returns a source that ends at its first failure, and completes when the actor system shuts down. */
@@ -210,14 +229,12 @@ public final class BalsaStreams {
         return cluster instanceof BalsaClient client ? client : cluster.connection();
     }
 
-    /** Passes a failure on as it is: {@code thenApply} would wrap it, and {@code recover} would not match it. */
     private static CompletionStage<Optional<List<LogEntry>>> read(LogSubscription log, Connection connection) {
-        CompletableFuture<Optional<List<LogEntry>>> next = new CompletableFuture<>();
-        log.next(WAIT)
-                .handle((entries, failure) -> (failure == null || Shutdown.isCauseOf(failure, connection))
-                        ? next.complete(Optional.ofNullable(entries))
-                        : next.completeExceptionally(failure));
-        return next;
+        return log.next(WAIT)
+                .thenApply(Optional::of)
+                .exceptionallyCompose(failure -> Shutdown.isCauseOf(failure, connection)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     static void checkIndex(long from) {

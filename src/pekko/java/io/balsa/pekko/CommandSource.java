@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** The stream of a state machine's committed commands: it merges the {@link GroupCommands} of its shards. */
@@ -19,30 +20,11 @@ final class CommandSource {
 
     private CommandSource() {}
 
-    /** A shard has got as far as a bookmark, with or without a command for the subscriber. */
-    private record Step<C>(int shard, GroupCommands.Entry entry, Optional<C> command) {}
-
-    /** The gap of one shard, on its way to the stage that knows how far the others have got. */
-    private static final class ShardGap extends RuntimeException {
-        private final int shard;
-        private final LogGapException gap;
-
-        ShardGap(int shard, LogGapException gap) {
-            this.shard = shard;
-            this.gap = gap;
-        }
-
-        LogGapException withAdvice(Bookmarks reached) {
-            Bookmark beyond = new Bookmark(gap.firstAvailable() - 1, Bookmark.NO_SOURCE);
-            String advice = gap.firstAvailable() > gap.firstMissing()
-                    ? "To go on without them, subscribe after the bookmark \"" + reached.with(shard, beyond) + "\""
-                    : "To begin again with the oldest command, subscribe without a bookmark";
-            return new LogGapException(
-                    gap.firstMissing(),
-                    gap.firstAvailable(),
-                    gap.getMessage() + ". " + advice + ". A reader that must miss nothing needs events or a watch");
-        }
-    }
+    /**
+     * The next entry of a shard, or its failure. A failure stays an element until the shards are merged, so that it
+     * overtakes no command.
+     */
+    private record Step(int shard, String log, StatusReply<GroupCommands.Entry> entry) {}
 
     /** @throws IllegalArgumentException when the text is not a bookmark */
     static Bookmarks parse(String bookmark) {
@@ -65,7 +47,7 @@ final class CommandSource {
                         () -> client,
                         own -> Attempts.of(connection, own.groupConnections().thenApply(List::of)),
                         own -> {})
-                .mapConcat(found -> found)
+                .mapConcat(StatusReply::getValue)
                 .take(1);
         return BalsaStreams.stopping(groups.flatMapConcat(all -> merged(all, format, after)), connection);
     }
@@ -81,23 +63,24 @@ final class CommandSource {
         AtomicReference<Bookmarks> reached = new AtomicReference<>(start.atLeast(parse("0")));
         return Source.range(0, groups.count() - 1)
                 .flatMapMerge(groups.count(), shard -> steps(groups, shard, format, start.in(shard)))
-                .mapConcat(step -> committed(
-                        step,
-                        reached.updateAndGet(
-                                all -> all.with(step.shard(), step.entry().bookmark()))))
-                .mapError(ShardGap.class, gap -> gap.withAdvice(reached.get()));
+                .mapConcat(step -> committed(step, format, reached));
     }
 
-    private static <C> Source<Step<C>, NotUsed> steps(
-            PerShard<Connection> groups, int shard, CommandFormat<C> format, Bookmark after) {
+    private static Source<Step, NotUsed> steps(
+            PerShard<Connection> groups, int shard, CommandFormat<?> format, Bookmark after) {
         String log = groups.set().isPresent() ? "the shard " + groups.group(shard) : "the log";
         return BalsaStreams.resource(
                         () -> new GroupCommands(groups.get(shard), log, format, after),
                         GroupCommands::next,
                         GroupCommands::close)
-                .mapError(LogGapException.class, gap -> new ShardGap(shard, gap))
-                .mapConcat(entries -> entries)
-                .map(entry -> new Step<>(shard, entry, decode(entry, log, format)));
+                .mapConcat(CommandSource::oneByOne)
+                .map(entry -> new Step(shard, log, entry));
+    }
+
+    private static <T> List<StatusReply<T>> oneByOne(StatusReply<List<T>> block) {
+        return block.isError()
+                ? List.of(StatusReply.error(block.getError()))
+                : block.getValue().stream().map(StatusReply::success).toList();
     }
 
     private static <C> Optional<C> decode(GroupCommands.Entry entry, String log, CommandFormat<C> format) {
@@ -111,11 +94,27 @@ final class CommandSource {
         }
     }
 
-    private static <C> List<CommittedCommand<C>> committed(Step<C> step, Bookmarks reached) {
-        GroupCommands.Entry entry = step.entry();
-        return step.command().stream()
+    private static <C> List<CommittedCommand<C>> committed(
+            Step step, CommandFormat<C> format, AtomicReference<Bookmarks> reached) {
+        if (step.entry().isError() && step.entry().getError() instanceof LogGapException gap) {
+            throw withAdvice(gap, step.shard(), reached.get());
+        }
+        GroupCommands.Entry entry = step.entry().getValue();
+        Bookmarks after = reached.updateAndGet(all -> all.with(step.shard(), entry.bookmark()));
+        return decode(entry, step.log(), format).stream()
                 .map(command -> new CommittedCommand<>(
-                        entry.bookmark().position(), entry.term(), command, step.shard(), reached.toString()))
+                        entry.bookmark().position(), entry.term(), command, step.shard(), after.toString()))
                 .toList();
+    }
+
+    private static LogGapException withAdvice(LogGapException gap, int shard, Bookmarks reached) {
+        Bookmark beyond = new Bookmark(gap.firstAvailable() - 1, Bookmark.NO_SOURCE);
+        String advice = gap.firstAvailable() > gap.firstMissing()
+                ? "To go on without them, subscribe after the bookmark \"" + reached.with(shard, beyond) + "\""
+                : "To begin again with the oldest command, subscribe without a bookmark";
+        return new LogGapException(
+                gap.firstMissing(),
+                gap.firstAvailable(),
+                gap.getMessage() + ". " + advice + ". A reader that must miss nothing needs events or a watch");
     }
 }
