@@ -161,6 +161,7 @@
  *   a subscriber gets commands, each once       pekko.GroupCommands asks, machine.query.IgnoredCommands answers
  *   a watch learns of a change                  coordination.Watch sends a query that waits in
  *                                               machine.query.QueriesAwaitingChange; kv.ChangeLog has the changes
+ *   many pages show one moment                  coordination.ConsistentScan; cli.bulk.KeyCopy keeps them in a file
  *   a key expires                               kv.Expiries; role.replica.LeaderUpkeep#keepTime, when no client writes
  *   a lock is granted with its fence, or lost   lock.LockTable; client.KeptSession renews, and tells the holder of a
  *                                               loss
@@ -170,7 +171,7 @@
  *                                               or a stage from it
  *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor
  *   one instance of a reader gets the events    coordination.ReaderInstance, coordination.HandlerLoop
- *   a reader keeps events without a result      coordination.TakenBookmarks
+ *   a reader fetches its stored bookmark        coordination.BookmarkChecks
  *   the date reaches a handler                  role.replica.VoterClocks, role.replica.DateStamps; typed.effect.LogDate
  *   the wait of a dead client ends              typed.effect.WaiterLeases; role.replica.AbandonedWaiters
  *   a Pekko Lease is acquired                   pekko.BalsaLease, on a lock of coordination.AsyncLocks

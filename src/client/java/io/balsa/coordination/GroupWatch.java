@@ -1,22 +1,23 @@
 package io.balsa.coordination;
 
 import io.balsa.Applied;
+import io.balsa.client.PerShard;
 import io.balsa.client.Timers;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.threads.Backoff;
 import io.balsa.threads.Log;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Follows the changes in one group for a {@link Watch}. */
 final class GroupWatch {
@@ -39,15 +40,6 @@ final class GroupWatch {
     /** The pairs that the listener knows. After a gap, they show which keys were removed in the meantime. */
     private final Map<String, String> known = new HashMap<>();
 
-    /**
-     * The parts of a state that did not fit into one answer: the key before the first one of each part, and the index
-     * at which it was read. The part has all changes of its keys up to that index.
-     */
-    private NavigableMap<byte[], Long> parts = noParts();
-
-    /** Present while further parts of such a state must be read. */
-    private Optional<Rest> rest = Optional.empty();
-
     private long after = PRESENT;
 
     private long generation = KvQuery.ChangesInGeneration.ANY;
@@ -62,14 +54,6 @@ final class GroupWatch {
 
     private volatile Optional<ChangeFeeds.Wait> waiting = Optional.empty();
 
-    /**
-     * A state that is read in parts.
-     *
-     * @param gone the keys of the listener that no part has had so far
-     * @param last the key after which the next part begins
-     */
-    private record Rest(KvReply.Changes page, Set<String> gone, NavigableMap<byte[], Long> parts, byte[] last) {}
-
     GroupWatch(Watch watch, KeyClient keys, Context.Group group, Watch.Range range) {
         this.watch = watch;
         this.keys = keys;
@@ -82,9 +66,33 @@ final class GroupWatch {
         waiting.ifPresent(ChangeFeeds.Wait::cancel);
     }
 
-    CompletionStage<Applied> readPresent() {
-        KvQuery.Scan scan = KvQuery.Scan.of(KeyClient.bytes(range.key()));
-        return KeyClient.await(group, rest.isPresent() ? scan.after(rest.get().last()) : query(), Duration.ZERO);
+    /** Returns all present pairs, as they were at one moment. */
+    CompletionStage<KvReply.Changes> readPresent() {
+        return KeyClient.await(group, query(), Duration.ZERO)
+                .thenApply(GroupWatch::decode)
+                .thenCompose(page -> page.more() ? scanPresent() : CompletableFuture.completedFuture(page));
+    }
+
+    private CompletionStage<KvReply.Changes> scanPresent() {
+        ConsistentScan scan = new ConsistentScan(
+                PerShard.single(KeyClient.storeOf(group)), KeyClient.bytes(range.key()), ConsistentScan.Purpose.WATCH);
+        return KeyClient.copy(scan)
+                .thenApply(pairs -> {
+                    ChangeFeeds.Place place = scan.places().get(0);
+                    List<KvReply.Change> values = pairs.entrySet().stream()
+                            .map(pair -> new KvReply.Change(place.index(), pair.getKey(), Optional.of(pair.getValue())))
+                            .toList();
+                    return new KvReply.Changes(values, place.index(), true, false, place.generation());
+                })
+                .whenComplete((page, failure) -> {
+                    if (scan.hasGivenUp()) {
+                        LOG.warn("the watch of {} lacks current values: they change too fast", range.key());
+                    }
+                });
+    }
+
+    private static KvReply.Changes decode(Applied answer) {
+        return Watch.changes(KeyClient.checked(answer));
     }
 
     private KvQuery.ChangesInGeneration query() {
@@ -98,10 +106,17 @@ final class GroupWatch {
         }
         // The present state is never taken from a shared query, whose answer could be older than what the listener
         // already knows.
-        CompletionStage<Applied> asked = after == PRESENT ? readPresent() : awaitChanges();
+        if (after == PRESENT) {
+            handle(readPresent(), Function.identity());
+        } else {
+            handle(awaitChanges(), GroupWatch::decode);
+        }
+    }
+
+    private <T> void handle(CompletionStage<T> asked, Function<T, KvReply.Changes> decode) {
         asked.whenComplete((answer, failure) -> {
             if (!watch.hasEnded()) {
-                watch.inTurn(() -> onAnswer(answer, failure));
+                watch.inTurn(() -> onAnswer(() -> decode.apply(answer), failure));
             }
         });
     }
@@ -130,13 +145,13 @@ final class GroupWatch {
         return after > before && waiting.filter(ChangeFeeds.Wait::isRefused).isPresent();
     }
 
-    private void onAnswer(Applied answer, Throwable failure) {
+    private void onAnswer(Supplier<KvReply.Changes> answer, Throwable failure) {
         try {
             if (failure != null) {
                 throw Operation.unchecked(failure);
             }
             long before = after;
-            boolean changed = deliver(answer);
+            boolean changed = deliver(answer.get());
             failures = 0;
             logged = false;
             if (changed || hasCaughtUp(before)) {
@@ -150,7 +165,6 @@ final class GroupWatch {
     }
 
     private void onFailure(RuntimeException problem) {
-        rest = Optional.empty();
         if (Operation.isFinal(problem)) {
             watch.fail(problem);
         } else if (!Operation.isOutage(problem) && !logged) { // the client logs a long outage
@@ -161,31 +175,14 @@ final class GroupWatch {
         nextAfterPause();
     }
 
-    /** Passes on the whole state that begins with this answer, and blocks while it reads further parts. */
-    void deliverAll(Applied answer) {
-        try {
-            deliver(answer);
-            while (rest.isPresent()) {
-                deliver(keys.context().reading(this::readPresent).awaitUninterruptibly());
-            }
-        } finally {
-            rest = Optional.empty();
-        }
-    }
-
     /** Passes on the changes. Returns false when there are none. */
-    boolean deliver(Applied answer) {
-        if (rest.isPresent()) {
-            deliverPart(rest.get(), answer);
-            return true;
-        }
-        KvReply.Changes page = Watch.changes(KeyClient.checked(answer));
-        if (page.gap()) {
-            after = PRESENT; // If only a part can be read, older changes from another leader must not follow it.
+    boolean deliver(KvReply.Changes page) {
+        if (page.gap() && page.more()) {
+            after = PRESENT;
+        } else if (page.gap()) {
             deliverState(page);
         } else {
-            page.changes().stream()
-                    .filter(this::isNew)
+            page.changes()
                     .forEach(change ->
                             report(KeyClient.text(change.key()), change.value().map(KeyClient::text), change.index()));
             goOnAfter(page);
@@ -202,15 +199,6 @@ final class GroupWatch {
         }
     }
 
-    /**
-     * Returns whether a change is new to the listener. It is not if the listener got the key from a part of the state
-     * that was read after the change.
-     */
-    private boolean isNew(KvReply.Change change) {
-        Map.Entry<byte[], Long> part = parts.lowerEntry(change.key());
-        return part == null || change.index() > part.getValue();
-    }
-
     /** Passes on what the listener does not know of the state after a gap: new values, and keys without a value. */
     private void deliverState(KvReply.Changes page) {
         Set<String> gone = new HashSet<>(known.keySet());
@@ -219,38 +207,8 @@ final class GroupWatch {
             gone.remove(key);
             reportIfNew(key, change.value().map(KeyClient::text), page.next());
         }
-        if (page.more()) {
-            byte[] last = page.changes().get(page.changes().size() - 1).key();
-            rest = Optional.of(new Rest(page, gone, noParts(), last));
-        } else {
-            endState(page, gone, noParts());
-        }
-    }
-
-    /** Passes on pairs that did not fit into the answer after a gap. */
-    private void deliverPart(Rest state, Applied answer) {
-        state.parts().put(state.last(), answer.index());
-        KvReply.Page part = SharedMap.page(KeyClient.checked(answer));
-        for (KvReply.Pair pair : part.pairs()) {
-            String key = KeyClient.text(pair.key());
-            state.gone().remove(key);
-            reportIfNew(
-                    key, Optional.of(KeyClient.text(pair.value())), state.page().next());
-        }
-        rest = part.next().map(last -> new Rest(state.page(), state.gone(), state.parts(), last));
-        if (rest.isEmpty()) {
-            endState(state.page(), state.gone(), state.parts());
-        }
-    }
-
-    private void endState(KvReply.Changes page, Set<String> gone, NavigableMap<byte[], Long> others) {
         gone.forEach(key -> report(key, Optional.empty(), page.next()));
-        parts = others;
         goOnAfter(page);
-    }
-
-    private static NavigableMap<byte[], Long> noParts() {
-        return new TreeMap<>(Arrays::compareUnsigned);
     }
 
     /** Reports a value that was read after a gap, unless the listener knows it. */

@@ -12,11 +12,13 @@ import io.balsa.kv.KvReply;
 import io.balsa.model.FormatLevel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /** Sends commands and queries to the key-value machine. */
 final class KeyClient {
@@ -89,24 +91,30 @@ final class KeyClient {
     }
 
     /** Reads all pairs with a prefix, from all groups that may have some. */
-    CompletionStage<Void> scan(byte[] prefix, Consumer<KvReply.Listed> action) {
-        return context.groups().send(all -> {
-            LargePages size = LargePages.among(all.ofPrefix(prefix));
-            return drain(new MergedScan(all.map(group -> pagesOf(group, size)), KvQuery.Scan.of(prefix)), action);
-        });
+    CompletionStage<NavigableMap<byte[], byte[]>> scan(byte[] prefix) {
+        return context.groups()
+                .send(all ->
+                        copy(new ConsistentScan(all.map(KeyClient::storeOf), prefix, ConsistentScan.Purpose.LIST)));
     }
 
-    private static MergedScan.Pages pagesOf(Context.Group group, LargePages size) {
-        return scan -> size.ask(scan, query -> group.keys().read(query))
-                .thenApply(KeyClient::checked)
-                .thenApply(SharedMap::page)
-                .thenApply(MergedScan::listingOf);
+    static ConsistentScan.Group storeOf(Context.Group group) {
+        return query -> group.keys().read(query);
     }
 
-    private static CompletionStage<Void> drain(MergedScan scan, Consumer<KvReply.Listed> action) {
-        return scan.next().thenCompose(page -> {
-            page.pairs().forEach(action);
-            return page.next().isPresent() ? drain(scan, action) : CompletableFuture.completedFuture(null);
+    /** Returns the result of a scan, in memory. */
+    static CompletionStage<NavigableMap<byte[], byte[]>> copy(ConsistentScan scan) {
+        return drain(scan, new TreeMap<>(Arrays::compareUnsigned));
+    }
+
+    private static CompletionStage<NavigableMap<byte[], byte[]>> drain(
+            ConsistentScan scan, NavigableMap<byte[], byte[]> pairs) {
+        return scan.next().thenCompose(part -> {
+            if (part.startsOver()) {
+                pairs.clear();
+            }
+            part.pairs().forEach(pair -> pairs.put(pair.key(), pair.value()));
+            part.removed().forEach(pairs::remove);
+            return part.isLast() ? CompletableFuture.completedFuture(pairs) : drain(scan, pairs);
         });
     }
 

@@ -57,8 +57,10 @@ public final class SharedMap {
     }
 
     /**
-     * Returns all keys with their values, sorted. An entry that changes during the call may have its old or its new
-     * value.
+     * Returns all keys with their values, sorted, as they were at one moment during the call. In a set of shards, each
+     * shard has its own moment.
+     *
+     * @throws io.balsa.client.UnavailableException also when the keys change faster than they can be read
      */
     public Map<String, String> entries() {
         return scanning().await();
@@ -230,11 +232,11 @@ public final class SharedMap {
     }
 
     private Operation<Map<String, String>> scanning() {
-        Map<String, String> entries = new TreeMap<>();
-        return keys.context()
-                .reading(() -> keys.scan(
-                        KeyClient.bytes(prefix), pair -> entries.put(key(pair.key()), KeyClient.text(pair.value()))))
-                .map(done -> entries);
+        return keys.context().reading(() -> keys.scan(KeyClient.bytes(prefix))).map(pairs -> {
+            Map<String, String> entries = new TreeMap<>();
+            pairs.forEach((key, value) -> entries.put(key(key), KeyClient.text(value)));
+            return entries;
+        });
     }
 
     private Operation<Void> putting(String key, String value) {
@@ -286,9 +288,5 @@ public final class SharedMap {
 
     private String key(byte[] bytes) {
         return KeyClient.text(bytes).substring(prefix.length());
-    }
-
-    static KvReply.Page page(KvReply reply) {
-        return Decoding.trusted(reply::page);
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.coordination;
 
-import io.balsa.Applied;
 import io.balsa.client.ConnectionRuntime;
 import io.balsa.client.PerShard;
 import io.balsa.client.Timers;
@@ -17,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -58,7 +56,7 @@ public final class Watch implements AutoCloseable {
     private volatile boolean closed;
 
     /** The first answer of a group; empty if the group is down. */
-    private record Present(GroupWatch group, Optional<Applied> answer) {}
+    private record Present(GroupWatch group, Optional<KvReply.Changes> answer) {}
 
     /**
      * The watched keys.
@@ -78,7 +76,7 @@ public final class Watch implements AutoCloseable {
     /** Delivers the present state before it returns, except that of groups that are down. */
     static Watch start(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
         Watch watch = new Watch(keys, range, listener);
-        return watch.begin(keys.context().reading(watch::readPresent).await(), GroupWatch::deliverAll);
+        return watch.begin(keys.context().reading(watch::readPresent).await());
     }
 
     static CompletionStage<Watch> startAsync(KeyClient keys, Range range, Consumer<SharedMap.Change> listener) {
@@ -90,9 +88,7 @@ public final class Watch implements AutoCloseable {
 
     private CompletionStage<Watch> beginAsync() {
         CompletableFuture<Watch> result = readPresent()
-                .thenApplyAsync(
-                        present -> begin(present, GroupWatch::deliver),
-                        timers.environment().watches())
+                .thenApplyAsync(this::begin, timers.environment().watches())
                 .thenCompose(begun -> current)
                 .toCompletableFuture();
         return timers.failAtEnd(result);
@@ -198,11 +194,11 @@ public final class Watch implements AutoCloseable {
         return value;
     }
 
-    private Watch begin(List<Present> present, BiConsumer<GroupWatch, Applied> delivery) {
+    private Watch begin(List<Present> present) {
         keys.context().add(activity);
         timers.atEnd(stopped, reason -> hasEnded());
         try {
-            present.forEach(first -> first.answer().ifPresent(answer -> deliverFirst(first.group(), answer, delivery)));
+            present.forEach(first -> first.answer().ifPresent(first.group()::deliver));
         } catch (RuntimeException failure) {
             CompletionStage<?> unused = end();
             throw failure;
@@ -212,14 +208,6 @@ public final class Watch implements AutoCloseable {
             searchGroups();
         }
         return this;
-    }
-
-    private void deliverFirst(GroupWatch group, Applied answer, BiConsumer<GroupWatch, Applied> delivery) {
-        try {
-            delivery.accept(group, answer);
-        } catch (RuntimeException failure) {
-            ifOutage(failure, group); // the group reads its state again
-        }
     }
 
     /** Asks for the shards until the cluster names them. */

@@ -216,6 +216,23 @@ public sealed interface KvQuery {
         }
     }
 
+    /**
+     * Does a {@link ChangesInGeneration}, and also reads when the changed keys expire. Answered with {@link
+     * KvReply.ExpiringChanges}.
+     *
+     * <p>Known from format level 8 on; {@code MALFORMED} before.
+     */
+    @InternalApi
+    record ChangesWithExpiry(ChangesInGeneration changes) implements KvQuery {
+        @Override
+        public byte[] encode() {
+            return changes.changes()
+                    .writeTo(Kind.CHANGES_WITH_EXPIRY.begin())
+                    .number(changes.generation())
+                    .end();
+        }
+    }
+
     /** The table of queries, as {@link KvCommand.Kind} is that of commands; not for programs. */
     @InternalApi
     enum Kind {
@@ -224,7 +241,8 @@ public sealed interface KvQuery {
         CHANGES(18, FormatLevel.THIRD, Changes.class),
         CHANGES_IN_GENERATION(19, FormatLevel.FOURTH, ChangesInGeneration.class),
         SCAN_WITH_EXPIRY(20, FormatLevel.FIFTH, ScanWithExpiry.class),
-        SIZED(21, FormatLevel.SEVENTH, Sized.class);
+        SIZED(21, FormatLevel.SEVENTH, Sized.class),
+        CHANGES_WITH_EXPIRY(22, FormatLevel.EIGHTH, ChangesWithExpiry.class);
 
         private static final Kind[] ALL = values();
 
@@ -276,6 +294,7 @@ public sealed interface KvQuery {
             case SIZED -> readSized(in);
             case CHANGES -> readChanges(in);
             case CHANGES_IN_GENERATION -> new ChangesInGeneration(readChanges(in), in.number());
+            case CHANGES_WITH_EXPIRY -> new ChangesWithExpiry(new ChangesInGeneration(readChanges(in), in.number()));
         };
     }
 

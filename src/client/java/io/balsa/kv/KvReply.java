@@ -152,6 +152,14 @@ public record KvReply(Status status, byte[] body) {
     }
 
     /**
+     * The changes that a {@link KvQuery.ChangesWithExpiry} has asked for.
+     *
+     * @param ttlMillis for each change, the present time to live of its key, as a {@link Listed} has it
+     */
+    @InternalApi
+    public record ExpiringChanges(Changes changes, List<OptionalLong> ttlMillis) {}
+
+    /**
      * The effect of a command on its key.
      *
      * @param created whether the key had no value before; for a transaction, whether one of its keys had none
@@ -232,6 +240,13 @@ public record KvReply(Status status, byte[] body) {
         return new KvReply(Status.OK, (page.generation() != 0 ? body.number(page.generation()) : body).end());
     }
 
+    static KvReply ofExpiringChanges(ExpiringChanges page) {
+        ByteWriter body = new ByteWriter()
+                .bytes(ofChanges(page.changes()).body())
+                .list(page.ttlMillis(), (out, ttl) -> out.number(ttl.orElse(Listed.STAYS)));
+        return new KvReply(Status.OK, body.end());
+    }
+
     /** Returns the value, in the reply to a {@link KvQuery.Get}. */
     public byte[] value() {
         return body;
@@ -297,6 +312,17 @@ public record KvReply(Status status, byte[] body) {
             long generation = (flags & Changes.GENERATION) != 0 ? in.number() : 0;
             return new Changes(changes, next, (flags & Changes.GAP) != 0, (flags & Changes.MORE) != 0, generation);
         });
+    }
+
+    /** @throws MalformedException when this is not the reply to a {@link KvQuery.ChangesWithExpiry} */
+    @InternalApi
+    public ExpiringChanges expiringChanges() throws MalformedException {
+        return ByteReader.decode(
+                body,
+                MalformedException::new,
+                in -> new ExpiringChanges(
+                        new KvReply(status, in.bytes()).changes(),
+                        in.list(in.integer(), ttl -> Listed.ttlOf(ttl.number()))));
     }
 
     public byte[] encode() {

@@ -49,7 +49,10 @@ public final class FormatLevel {
      */
     public static final int SEVENTH = 7;
 
-    /** A session applies its client's commands in the order of their sequence numbers. */
+    /**
+     * A session applies its client's commands in the order of their sequence numbers. The key-value store says when
+     * changed keys expire.
+     */
     public static final int EIGHTH = 8;
 
     /** The newest level that this version can read. */

@@ -310,12 +310,18 @@ public final class KeyValueMachine
      * generation, into one for the present pairs. A generation in the result is the present one.
      */
     private KvQuery withinLog(KvQuery query) {
-        if (query instanceof KvQuery.ChangesInGeneration asked) {
-            boolean known = asked.fits(generation) && asked.changes().after() <= newestIndex;
-            return new KvQuery.ChangesInGeneration(
-                    known ? asked.changes() : asked.changes().present(), generation);
+        if (query instanceof KvQuery.ChangesWithExpiry expiring) {
+            return new KvQuery.ChangesWithExpiry(withinGeneration(expiring.changes()));
+        } else if (query instanceof KvQuery.ChangesInGeneration asked) {
+            return withinGeneration(asked);
         }
         return query instanceof KvQuery.Changes changes && changes.after() > newestIndex ? changes.present() : query;
+    }
+
+    private KvQuery.ChangesInGeneration withinGeneration(KvQuery.ChangesInGeneration asked) {
+        boolean known = asked.fits(generation) && asked.changes().after() <= newestIndex;
+        return new KvQuery.ChangesInGeneration(
+                known ? asked.changes() : asked.changes().present(), generation);
     }
 
     private BooleanSupplier readyFor(KvQuery query) {

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
 
 /** Answers queries from the state of the key-value machine. */
 final class KvQueries {
@@ -61,11 +63,9 @@ final class KvQueries {
                 KvQuery.Sized sized = (KvQuery.Sized) query;
                 yield page(sized.scan(), Math.min(sized.maxBytes(), KvQuery.Sized.MAX_BYTES));
             }
-            case CHANGES -> changes((KvQuery.Changes) query, 0);
-            case CHANGES_IN_GENERATION -> {
-                KvQuery.ChangesInGeneration asked = (KvQuery.ChangesInGeneration) query;
-                yield changes(asked.changes(), asked.generation());
-            }
+            case CHANGES -> changes(new KvQuery.ChangesInGeneration((KvQuery.Changes) query, 0), KvReply::ofChanges);
+            case CHANGES_IN_GENERATION -> changes((KvQuery.ChangesInGeneration) query, KvReply::ofChanges);
+            case CHANGES_WITH_EXPIRY -> changes(((KvQuery.ChangesWithExpiry) query).changes(), this::withExpiries);
         };
     }
 
@@ -121,7 +121,8 @@ final class KvQueries {
         return new Page(page, Optional.empty());
     }
 
-    private byte[] changes(KvQuery.Changes query, long generation) {
+    private byte[] changes(KvQuery.ChangesInGeneration asked, Function<KvReply.Changes, KvReply> reply) {
+        KvQuery.Changes query = asked.changes();
         Status fault = query.fault();
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
@@ -130,8 +131,16 @@ final class KvQueries {
                 .find(query)
                 .flatMap(changes -> firstPage(changes, query))
                 .orElseGet(() -> presentPairs(query));
-        return KvReply.ofChanges(new KvReply.Changes(page.changes(), page.next(), page.gap(), page.more(), generation))
+        return reply.apply(
+                        new KvReply.Changes(page.changes(), page.next(), page.gap(), page.more(), asked.generation()))
                 .encode();
+    }
+
+    private KvReply withExpiries(KvReply.Changes page) {
+        List<OptionalLong> ttlMillis = page.changes().stream()
+                .map(change -> Expiries.ttlOf(expiries, change.key(), now))
+                .toList();
+        return KvReply.ofExpiringChanges(new KvReply.ExpiringChanges(page, ttlMillis));
     }
 
     /** Returns as many changes as fit into a reply; empty if those of the first entry do not fit. */

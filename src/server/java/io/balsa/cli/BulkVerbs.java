@@ -29,7 +29,7 @@ final class BulkVerbs {
             name = "export",
             description = {
                 "Writes the keys that begin with PREFIX as JSON, with their values and TTLs.",
-                "It omits keys that belong to a session. While clients write, it is not a consistent snapshot."
+                "It shows each group at one moment, and omits keys that belong to a session."
             })
     @Covers(value = Scope.SET, sets = true)
     static final class ExportVerb extends Verb {
@@ -64,7 +64,8 @@ final class BulkVerbs {
             byte[] chosen = bytes(prefix.or(() -> prefixOption).orElse(""));
             new ShardsLeftOut(client).refuse();
             onKeys(client, keys -> {
-                Export export = new Export(keys, client.output(), chosen, !withoutExpiries);
+                Export export =
+                        new Export(keys, ScanVerb.stores(client, chosen), client.output(), chosen, !withoutExpiries);
                 if (file.equals(STANDARD)) {
                     export.print();
                 } else {

@@ -57,18 +57,12 @@ final class ClusterKeys implements RemoteKeys {
 
     @Override
     public KvReply.Listing list(KvQuery.ScanWithExpiry query) {
-        return await(beginList(query));
-    }
-
-    @Override
-    public CompletionStage<KvReply.Listing> beginList(KvQuery.ScanWithExpiry query) {
         if (!counts.hasKeyValues) {
             cluster.requireKeyValues();
             counts.hasKeyValues = true;
         }
-        return query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
-                        .thenApply(reply -> new Applied(0, reply)))
-                .thenApply(answer -> KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::listing));
+        Applied answer = await(query.ask(ScanVerb.storeOf(cluster, Freshness.of(Consistency.LINEARIZABLE))::ask));
+        return KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::listing);
     }
 
     @Override

@@ -194,7 +194,10 @@ final class LockVerbs {
 
     @Command(
             name = "locks",
-            description = "Lists the locks, semaphores and elections in use, with their holders and waiters.")
+            description = {
+                "Lists the locks, semaphores and elections in use, with their holders and waiters.",
+                "Each row shows one moment; in a long list, these moments may differ."
+            })
     @Covers(value = Scope.SET, sets = true)
     static final class Locks extends Verb {
         @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Lists only names that begin with PREFIX.")

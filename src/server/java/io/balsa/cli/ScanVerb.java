@@ -3,11 +3,13 @@ package io.balsa.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
-import io.balsa.cli.bulk.MergedPages;
+import io.balsa.Consistency;
+import io.balsa.cli.bulk.KeyCopy;
+import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.PerShard;
 import io.balsa.client.delivery.Freshness;
-import io.balsa.coordination.LargePages;
-import io.balsa.coordination.MergedScan;
+import io.balsa.coordination.ConsistentScan;
 import io.balsa.kv.KvReply;
 import io.balsa.model.Scope;
 import io.balsa.show.Answer;
@@ -16,7 +18,6 @@ import io.balsa.show.Covers;
 import io.balsa.show.Json;
 import io.balsa.show.TextTable;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -24,11 +25,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verb {@code scan}. Each page is as fresh as {@code --consistency} asks for, but all together are no snapshot. */
+/** The verb {@code scan}. It shows each group at one moment, unless stale reads reach different nodes. */
 @Command(
         name = "scan",
         aliases = {"ls", "keys"},
-        description = "Lists the keys that begin with PREFIX, and their values.")
+        description = {
+            "Lists the keys that begin with PREFIX, and their values.",
+            "It shows each group at one moment, unless stale reads reach different nodes."
+        })
 @Covers(value = Scope.SET, sets = true)
 final class ScanVerb extends Verb {
     /** A longer list is printed in parts, so that it need not fit into the heap. Each pair counts 100 bytes more. */
@@ -53,9 +57,10 @@ final class ScanVerb extends Verb {
         if (limit < 0) {
             throw Failure.usage("--limit must be 0 or more", "without --limit, all keys are listed");
         }
-        for (Iterator<KvReply.Listing> pages = pages(client, bytes(prefix), readOptions.freshness(client));
-                printed + part.size() < limit && pages.hasNext(); ) {
-            pages.next().pairs().stream().limit(limit - printed - part.size()).forEach(pair -> add(client, pair));
+        PerShard<ConsistentScan.Group> stores = stores(client, bytes(prefix), readOptions.freshness(client));
+        ConsistentScan scan = new ConsistentScan(stores, bytes(prefix), ConsistentScan.Purpose.LIST, limit);
+        try (KeyCopy copy = KeyCopy.read(scan, client.output())) {
+            copy.forEach(pair -> add(client, pair));
         }
         printPart(client);
         if (client.format() == Answer.Format.JSON) {
@@ -66,21 +71,24 @@ final class ScanVerb extends Verb {
         }
     }
 
-    /** Returns the pairs of the group or the set that the command line names. */
-    static Iterator<KvReply.Listing> pages(ClientMain client, byte[] prefix, Freshness freshness) {
+    /** Returns the stores of the group or the set that the command line names, for linearizable reads. */
+    static PerShard<ConsistentScan.Group> stores(ClientMain client, byte[] prefix) {
+        return stores(client, prefix, Freshness.of(Consistency.LINEARIZABLE));
+    }
+
+    private static PerShard<ConsistentScan.Group> stores(ClientMain client, byte[] prefix, Freshness freshness) {
         client.groups().ofPrefix(prefix).get(0).requireKeyValues();
-        LargePages size = LargePages.among(client.groups().ofPrefix(prefix));
-        return new MergedPages(
-                client.groups()
-                        .map(group -> scan -> size.ask(scan, query -> group.query(query, freshness)
-                                        .thenApply(reply -> new Applied(0, reply)))
-                                .thenApply(answer -> MergedScan.listingOf(
-                                        KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::page)))),
-                prefix,
-                client.output());
+        return client.groups().map(group -> storeOf(group, freshness));
+    }
+
+    static ConsistentScan.Group storeOf(Cluster group, Freshness freshness) {
+        return query -> group.query(query, freshness).thenApply(reply -> new Applied(0, reply));
     }
 
     private void add(ClientMain client, KvReply.Listed pair) {
+        if (printed + part.size() >= limit) {
+            return;
+        }
         if (partBytes > PART_BYTES) {
             printPart(client);
         }

@@ -51,8 +51,10 @@ final class SessionVerbs {
 
     @Command(
             name = "list",
-            description = "Lists the open sessions, with the locks that each holds or waits for, and the keys that end"
-                    + " with it.")
+            description = {
+                "Lists the open sessions, with the locks that each holds or waits for, and the keys that end with it.",
+                "Each row shows one moment; in a long list, these moments may differ."
+            })
     @Covers(Scope.SET)
     static final class ShowList extends Verb {
         @Override

@@ -2,8 +2,10 @@ package io.balsa.cli;
 
 import static io.balsa.cli.failure.Blocking.await;
 
-import io.balsa.Consistency;
-import io.balsa.client.delivery.Freshness;
+import io.balsa.cli.bulk.KeyCopy;
+import io.balsa.cli.failure.Failure;
+import io.balsa.coordination.ConsistentScan;
+import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.show.ChangeLine;
@@ -25,6 +27,9 @@ final class SetWatch {
     }
 
     void run(Optional<String> saved) {
+        if (prefix.length > KvCommand.MAX_KEY_BYTES) {
+            throw Failure.usage("a prefix has at most " + KvCommand.MAX_KEY_BYTES + " bytes", "give a shorter one");
+        }
         client.groups().ofPrefix(prefix).get(0).requireKeyValues();
         String position = saved.orElseGet(this::showValues);
         while (true) {
@@ -51,11 +56,12 @@ final class SetWatch {
     }
 
     private String showValues() {
-        String position = await(changes.position());
-        ScanVerb.pages(client, prefix, Freshness.of(Consistency.LINEARIZABLE)).forEachRemaining(page -> page.pairs()
-                .forEach(pair ->
-                        client.print(ChangeLine.of(new KvReply.Change(0, pair.key(), Optional.of(pair.value()))))));
-        return show(position);
+        ConsistentScan scan = new ConsistentScan(ScanVerb.stores(client, prefix), prefix, ConsistentScan.Purpose.WATCH);
+        try (KeyCopy copy = KeyCopy.read(scan, client.output())) {
+            copy.forEach(
+                    pair -> client.print(ChangeLine.of(new KvReply.Change(0, pair.key(), Optional.of(pair.value())))));
+        }
+        return show(SetChanges.text(scan.places()));
     }
 
     private String show(String position) {

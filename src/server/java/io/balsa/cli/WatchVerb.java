@@ -4,9 +4,13 @@ import static io.balsa.cli.failure.Blocking.await;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
+import io.balsa.cli.bulk.KeyCopy;
 import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.Failure;
+import io.balsa.client.PerShard;
 import io.balsa.client.delivery.Freshness;
+import io.balsa.coordination.ChangeFeeds;
+import io.balsa.coordination.ConsistentScan;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.model.Scope;
@@ -14,7 +18,6 @@ import io.balsa.show.ChangeLine;
 import io.balsa.show.Covers;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -93,12 +96,8 @@ final class WatchVerb extends Verb {
         Applied first = await(query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
                 .thenApply(reply -> new Applied(0, reply))));
         KvReply.Changes page = changes(client, first.reply());
-        if (from.isPresent()) {
-            showChanges(client, page);
-        } else {
-            showValues(client, page);
-        }
-        untilInterrupted(() -> follow(client, page.next()));
+        long reached = from.isPresent() ? showChanges(client, page) : showValues(client, page);
+        untilInterrupted(() -> follow(client, reached));
     }
 
     private KvQuery.ChangesInGeneration query(long after) {
@@ -116,55 +115,59 @@ final class WatchVerb extends Verb {
             byte[] answer = throughOutages(client, () -> await(query.ask(bytes -> cluster.await(bytes, WAIT)))
                     .reply());
             KvReply.Changes page = changes(client, answer);
-            showChanges(client, page);
-            after = page.next();
+            after = showChanges(client, page);
             if (page.changes().isEmpty()) {
                 pause();
             }
         }
     }
 
-    private void showChanges(ClientMain client, KvReply.Changes page) {
+    /** Each of these methods returns the index after what it has printed. */
+    private long showChanges(ClientMain client, KvReply.Changes page) {
         if (page.gap()) {
             client.print(ChangeLine.gap(page.next()));
         }
-        showValues(client, page);
+        return showValues(client, page);
     }
 
-    private void showValues(ClientMain client, KvReply.Changes page) {
-        page.changes().forEach(change -> client.print(ChangeLine.of(change)));
+    private long showValues(ClientMain client, KvReply.Changes page) {
         if (page.gap() && page.more()) {
-            showRest(client, page);
+            return throughOutages(client, () -> showAllValues(client));
+        }
+        page.changes().forEach(change -> client.print(ChangeLine.of(change)));
+        return page.next();
+    }
+
+    /** Prints present pairs that do not fit into one answer. */
+    private long showAllValues(ClientMain client) {
+        ConsistentScan scan = new ConsistentScan(
+                PerShard.single(ScanVerb.storeOf(client.cluster(), Freshness.of(Consistency.LINEARIZABLE))),
+                bytes(key == null ? "" : key),
+                ConsistentScan.Purpose.WATCH);
+        try (KeyCopy copy = KeyCopy.read(scan, client.output())) {
+            ChangeFeeds.Place place = scan.places().get(0);
+            noteGeneration(client, place.generation());
+            copy.forEach(pair -> client.print(
+                    ChangeLine.of(new KvReply.Change(place.index(), pair.key(), Optional.of(pair.value())))));
+            return place.index();
         }
     }
 
-    /** Prints the present pairs that did not fit into the answer. */
-    private void showRest(ClientMain client, KvReply.Changes page) {
-        List<KvReply.Change> shown = page.changes();
-        Optional<byte[]> last = Optional.of(shown.get(shown.size() - 1).key());
-        KvQuery.Scan scan = KvQuery.Scan.of(bytes(key == null ? "" : key));
-        while (last.isPresent()) {
-            byte[] query = scan.after(last.get()).encode();
-            KvReply reply = KeyValueVerbs.reply(throughOutages(
-                    client, () -> await(client.cluster().query(query, Freshness.of(Consistency.LINEARIZABLE)))));
-            KvReply.Page rest = KeyValueVerbs.decoded(reply::page);
-            for (KvReply.Pair pair : rest.pairs()) {
-                client.print(ChangeLine.of(new KvReply.Change(page.next(), pair.key(), Optional.of(pair.value()))));
-            }
-            last = rest.next();
-        }
-    }
-
-    /** Decodes an answer and notes its generation. Prints a new one, because a saved index needs it. */
+    /** Decodes an answer and notes its generation. */
     private KvReply.Changes changes(ClientMain client, byte[] answer) {
         KvReply reply = KeyValueVerbs.reply(answer);
         KeyValueVerbs.check(client, new LinkedHashMap<>(), reply.status());
         KvReply.Changes page = KeyValueVerbs.decoded(reply::changes);
-        if (page.generation() != Math.max(0, generation)) {
-            client.output().remark("the following indexes belong to --generation " + page.generation());
-        }
-        generation = page.generation();
+        noteGeneration(client, page.generation());
         return page;
+    }
+
+    /** Prints a new generation, because a saved index needs it. */
+    private void noteGeneration(ClientMain client, long present) {
+        if (present != Math.max(0, generation)) {
+            client.output().remark("the following indexes belong to --generation " + present);
+        }
+        generation = present;
     }
 
     @Override

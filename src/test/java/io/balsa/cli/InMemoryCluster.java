@@ -77,6 +77,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     Optional<Connection> locks = Optional.empty();
 
     int maxCommandBytes = 1000;
+    Runnable beforeQuery = () -> {};
 
     /** The first session that cannot be closed, because the cluster does not answer. */
     long unclosable = Long.MAX_VALUE;
@@ -242,6 +243,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     @Override
     public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
         asked.add(freshness);
+        beforeQuery.run();
         machine.newestIndex(log.size());
         return answer(machine.query(query));
     }

@@ -39,6 +39,24 @@ final class WatchAfterGapTest extends TwoPrograms {
         watch.close();
     }
 
+    /** The listener's first call would change the parts that are not read yet. */
+    @Test
+    void theCurrentValuesAreOfOneMoment() {
+        IntStream.range(0, 1000).forEach(number -> map.put("k" + number, "v"));
+        List.of("a", "z").forEach(key -> map.put(key, "old"));
+        List<String> values = new CopyOnWriteArrayList<>();
+
+        Watch watch = map.watchAll(change -> {
+            if (values.isEmpty()) {
+                List.of("a", "z").forEach(key -> map.put(key, "new"));
+            }
+            values.add(change.key() + "=" + change.value().orElseThrow());
+        });
+
+        assertThat(List.copyOf(values).subList(0, 1002)).contains("a=old", "z=old");
+        watch.close();
+    }
+
     private boolean holdQueryForChanges(Asked request) {
         if (request.atMost().isZero()) {
             forPresent.set(request);

@@ -9,7 +9,8 @@ import io.balsa.InternalApi;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.DraftFile;
-import io.balsa.kv.KvQuery;
+import io.balsa.client.PerShard;
+import io.balsa.coordination.ConsistentScan;
 import io.balsa.kv.KvReply;
 import io.balsa.model.ShardSet;
 import io.balsa.show.ChangeLine;
@@ -29,6 +30,8 @@ import java.util.function.Consumer;
  * Writes the pairs with a prefix as one JSON document, sorted by key, with one pair on each line. A document that was
  * cut short is no JSON, so it cannot be taken for a whole one.
  *
+ * <p>The pairs are those of one moment in each group, so nothing is written until all are read.
+ *
  * <p>It leaves out the keys that end with a session. No other cluster has that session, so they would stay for ever.
  */
 @InternalApi
@@ -40,17 +43,26 @@ public final class Export {
     private static final JsonMapper ASCII_JSON =
             JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
+    private static final int BLOCK_BYTES = 64 * 1024;
+
     private final RemoteKeys keys;
+    private final PerShard<ConsistentScan.Group> stores;
     private final Output output;
     private final byte[] prefix;
     private final boolean needsExpiries;
     private final Progress progress;
-    private boolean hasBegun;
+    private boolean knowsExpiries = true;
     private long ofSessions;
 
     /** @param needsExpiries whether to fail if the cluster is too old to say which keys expire */
-    public Export(RemoteKeys keys, Output output, byte[] prefix, boolean needsExpiries) {
+    public Export(
+            RemoteKeys keys,
+            PerShard<ConsistentScan.Group> stores,
+            Output output,
+            byte[] prefix,
+            boolean needsExpiries) {
         this.keys = keys;
+        this.stores = stores;
         this.output = output;
         this.prefix = prefix.clone();
         this.needsExpiries = needsExpiries;
@@ -118,32 +130,47 @@ public final class Export {
     }
 
     private void write(Consumer<byte[]> out) {
-        new MergedPages(
-                        keys.shards()
-                                .map(shard -> scan -> shard.beginList(
-                                        new KvQuery.ScanWithExpiry(scan, KvQuery.ScanWithExpiry.WHOLE))),
-                        prefix,
-                        output)
-                .forEachRemaining(page -> out.accept(text(page)));
-        out.accept("\n]}\n".getBytes(UTF_8));
+        Progress reading = Progress.of(output, "reading", 0);
+        ConsistentScan scan = new ConsistentScan(stores, prefix, ConsistentScan.Purpose.EXPORT);
+        try (KeyCopy copy = KeyCopy.read(scan, output, part -> onPart(part, reading))) {
+            ByteArrayOutputStream text = new ByteArrayOutputStream();
+            text.writeBytes(head().getBytes(UTF_8));
+            copy.forEach(pair -> {
+                add(pair, text);
+                if (text.size() >= BLOCK_BYTES) {
+                    out.accept(text.toByteArray());
+                    text.reset();
+                }
+            });
+            text.writeBytes("\n]}\n".getBytes(UTF_8));
+            out.accept(text.toByteArray());
+        }
     }
 
-    private byte[] text(KvReply.Listing page) {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        if (!hasBegun) {
-            hasBegun = true;
-            text.writeBytes(head(page.knowsExpiries()).getBytes(UTF_8));
+    private void onPart(ConsistentScan.Part part, Progress reading) {
+        reading.add(part.pairs().size());
+        knowsExpiries &= part.knowsExpiries();
+        if (!knowsExpiries && needsExpiries) {
+            throw new Failure(
+                    ClientExitCode.UNSAFE,
+                    part.isLast()
+                            ? "keys were written during the export, and below format level 8 this cluster cannot say"
+                                    + " which of them expire"
+                            : "this cluster is below format level 5, and cannot say which keys expire",
+                    (part.isLast() ? "stop the writers, or " : "")
+                            + "upgrade all nodes; or give --without-expiries, and an import makes those keys stay for"
+                            + " ever");
         }
-        for (KvReply.Listed pair : page.pairs()) {
-            if (pair.endsWithSession()) {
-                ofSessions++;
-            } else {
-                text.writeBytes((progress.done() == 0 ? "\n" : ",\n").getBytes(UTF_8));
-                text.writeBytes(json(pair));
-                progress.add(1);
-            }
+    }
+
+    private void add(KvReply.Listed pair, ByteArrayOutputStream text) {
+        if (pair.endsWithSession()) {
+            ofSessions++;
+        } else {
+            text.writeBytes((progress.done() == 0 ? "\n" : ",\n").getBytes(UTF_8));
+            text.writeBytes(json(pair));
+            progress.add(1);
         }
-        return text.toByteArray();
     }
 
     private static byte[] json(KvReply.Listed pair) {
@@ -154,13 +181,7 @@ public final class Export {
         }
     }
 
-    private String head(boolean knowsExpiries) {
-        if (!knowsExpiries && needsExpiries) {
-            throw new Failure(
-                    ClientExitCode.UNSAFE,
-                    "this cluster is below format level 5, and cannot say which keys expire",
-                    "upgrade all nodes; or give --without-expiries, and an import makes all keys stay for ever");
-        }
+    private String head() {
         // Older clients ignore a header, and refuse any other new field.
         String header = keys.shard()
                 .map(shard -> ",\"header\":{\"shard\":\"" + shard + "\"}")

@@ -1,7 +1,6 @@
 package io.balsa.cli.bulk;
 
 import io.balsa.InternalApi;
-import io.balsa.client.PerShard;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
@@ -9,6 +8,7 @@ import io.balsa.show.Answer;
 import io.balsa.show.Output;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -41,8 +41,12 @@ public record PrefixDeletion(RemoteKeys keys, Output output, byte[] prefix) {
     }
 
     private void forEach(RemoteKeys shard, Consumer<KvReply.Listing> action) {
-        new MergedPages(PerShard.single(scan -> shard.beginList(new KvQuery.ScanWithExpiry(scan, 0))), prefix, output)
-                .forEachRemaining(action);
+        Optional<KvQuery.Scan> next = Optional.of(KvQuery.Scan.of(prefix));
+        while (next.isPresent()) {
+            KvReply.Listing page = shard.list(new KvQuery.ScanWithExpiry(next.get(), 0));
+            action.accept(page);
+            next = page.next().map(next.get()::after);
+        }
     }
 
     private Answer answer(long count, boolean dryRun) {

@@ -6,8 +6,6 @@ import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /** The key-value store of a cluster. When a request fails, a method throws what the command line reports. */
 @InternalApi
@@ -41,10 +39,5 @@ public interface RemoteKeys {
     /** Returns the stores of a set, or only this one. Only they read and write. */
     default PerShard<RemoteKeys> shards() {
         return PerShard.single(this);
-    }
-
-    /** Begins {@link #list}, so that several shards can be read at once. */
-    default CompletionStage<KvReply.Listing> beginList(KvQuery.ScanWithExpiry query) {
-        return CompletableFuture.completedFuture(list(query));
     }
 }

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * was added last.
  *
  * <p>It is a merge sort. The file consists of sorted runs, and reading needs about 5 KiB of memory for each run. Input
- * that is sorted already, as every export is, makes one run.
+ * that is sorted already, as every export is, makes one run. Pairs that fit into the buffer need no file.
  */
 final class SortedFile implements AutoCloseable {
     /** The pairs that are sorted in memory take about this much of it. */
@@ -38,25 +38,27 @@ final class SortedFile implements AutoCloseable {
     private static final int READ_BYTES = 4 * 1024;
     private static final long STAYS = -1;
 
-    private final FileChannel file;
     private final int bufferBytes;
     private final TreeMap<byte[], Listed> buffer = new TreeMap<>(Arrays::compareUnsigned);
     private final List<Run> runs = new ArrayList<>();
+
+    /** Null until the first run is written. */
+    private FileChannel file;
+
     private long buffered;
     private byte[] lastWritten;
 
     private record Run(long position, long pairs) {}
 
-    /** Only this user can read the file. On Unix it has no name, so it is gone however this process ends. */
     SortedFile(int bufferBytes) {
         this.bufferBytes = bufferBytes;
-        try {
-            Path path = Files.createTempFile("balsa-import-", ".tmp");
-            this.file = FileChannel.open(
-                    path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
-        } catch (IOException e) {
-            throw failure(e);
-        }
+    }
+
+    /** Only this user can read the file. On Unix it has no name, so it is gone however this process ends. */
+    private static FileChannel createFile() throws IOException {
+        Path path = Files.createTempFile("balsa-keys-", ".tmp");
+        return FileChannel.open(
+                path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
     }
 
     void add(Listed pair) {
@@ -69,6 +71,10 @@ final class SortedFile implements AutoCloseable {
 
     /** Passes all pairs to the action, in the order of their keys. */
     void forEach(Consumer<Listed> action) {
+        if (runs.isEmpty()) {
+            buffer.values().forEach(action);
+            return;
+        }
         flush();
         try {
             merge(action);
@@ -101,6 +107,7 @@ final class SortedFile implements AutoCloseable {
             return;
         }
         try {
+            file = file == null ? createFile() : file;
             boolean continues = lastWritten != null && Arrays.compareUnsigned(lastWritten, buffer.firstKey()) < 0;
             Run run = continues ? runs.remove(runs.size() - 1) : new Run(file.position(), 0);
             runs.add(new Run(run.position(), run.pairs() + buffer.size()));
@@ -176,7 +183,7 @@ final class SortedFile implements AutoCloseable {
 
     private static Failure failure(IOException cause) {
         return BulkFailures.ofDisk(
-                "cannot keep the input in the folder " + System.getProperty("java.io.tmpdir"),
+                "cannot keep the keys in the folder " + System.getProperty("java.io.tmpdir"),
                 cause,
                 "free space there, or name another folder with JAVA_OPTS=-Djava.io.tmpdir=FOLDER");
     }
@@ -184,7 +191,9 @@ final class SortedFile implements AutoCloseable {
     @Override
     public void close() {
         try {
-            file.close();
+            if (file != null) {
+                file.close();
+            }
         } catch (IOException e) {
             throw failure(e);
         }

@@ -3,6 +3,8 @@
  * commands of its own for them: they list pages and send transactions, so each entry of the log is a bounded amount of
  * work, and the roles apply as to any other read and write.
  *
+ * <p>An {@link io.balsa.cli.bulk.Export} writes a {@link io.balsa.cli.bulk.KeyCopy}, which shows one moment.
+ *
  * <p>An {@link io.balsa.cli.bulk.Import} has three steps, and only the last one changes the cluster:
  *
  * <ol>

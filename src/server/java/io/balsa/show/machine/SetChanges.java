@@ -228,7 +228,8 @@ public final class SetChanges {
                 .toList();
     }
 
-    private static String text(List<Place> places) {
+    /** Returns the position that consists of a place in each shard. */
+    public static String text(List<Place> places) {
         return places.stream()
                 .map(place -> place.index() + (place.generation() == 0 ? "" : "@" + place.generation()))
                 .collect(Collectors.joining(","));
