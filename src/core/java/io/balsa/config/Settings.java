@@ -76,17 +76,22 @@ public record Settings(
             return Duration.ofNanos(electionMin.toNanos() / 5 * 4);
         }
 
-        /**
-         * Returns how long a leader may serve reads after it began a round that a majority has answered (thesis
-         * §6.4.1).
-         *
-         * <p>Each server of that majority grants no vote for {@code electionMin} on its own clock, beginning after the
-         * leader's message was sent. With clocks that run at rates from 1 − d to 1 + d, this lasts at least {@code
-         * electionMin / (1 + d)} of real time, and a lease of length L lasts at most {@code L / (1 - d)}. So {@code L ≤
-         * electionMin × (1 - d) / (1 + d)}.
-         */
+        /** Returns the length of a lease among servers that all have these settings. */
         public Duration lease() {
-            return electionMin.multipliedBy(100L - clockDriftPercent).dividedBy(100L + clockDriftPercent);
+            return lease(electionMin, clockDriftPercent);
+        }
+
+        /**
+         * Returns how long a leader may rely on a voter's promise, from the beginning of its round (thesis §6.4.1).
+         *
+         * <p>The voter grants no vote for {@code promise} on its own clock, beginning after the leader's message was
+         * sent. With clocks that run at rates from 1 − d to 1 + d, this lasts at least {@code promise / (1 + d)} of
+         * real time, and a lease of length L lasts at most {@code L / (1 - d)}. So {@code L ≤ promise × (1 - d) / (1 +
+         * d)}, where d is the larger of the drifts that the two servers allow for.
+         */
+        public Duration lease(Duration promise, int voterDriftPercent) {
+            int drift = Math.max(clockDriftPercent, voterDriftPercent);
+            return promise.multipliedBy(100L - drift).dividedBy(100L + drift);
         }
 
         /** Returns the time that the slowest allowed clock shows after this time span. */

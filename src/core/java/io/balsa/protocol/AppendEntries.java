@@ -38,6 +38,10 @@ public final class AppendEntries {
             this(sender, term, previous, block, leaderCommit, round, Optional.empty());
         }
 
+        public boolean asksForPromise() {
+            return !noLease.orElse(false);
+        }
+
         /**
          * Decodes the entries of the block and checks them.
          *
@@ -58,8 +62,37 @@ public final class AppendEntries {
      *     its synced disk
      * @param hint on refusal: the last entry of the follower that may agree with the leader's log; the leader need not
      *     try entries of a higher term (§5.3, accelerated)
+     * @param promise only in the first answer to a round that asks for it; versions before 2.0.0 do not send it
      */
     public record Response(
-            Sender sender, long term, long round, boolean success, EntryId previous, long matchIndex, EntryId hint)
-            implements Rpc.Response {}
+            Sender sender,
+            long term,
+            long round,
+            boolean success,
+            EntryId previous,
+            long matchIndex,
+            EntryId hint,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Promise> promise)
+            implements Rpc.Response {
+
+        /** An answer that promises nothing. */
+        public Response(
+                Sender sender,
+                long term,
+                long round,
+                boolean success,
+                EntryId previous,
+                long matchIndex,
+                EntryId hint) {
+            this(sender, term, round, success, previous, matchIndex, hint, Optional.empty());
+        }
+    }
+
+    /**
+     * A follower's promise to vote for no other server, even after a restart (thesis §6.4.1).
+     *
+     * @param millis its length on the follower's clock, from the arrival of the request
+     * @param driftPercent the follower's {@code raft.read.clock-drift-percent}
+     */
+    public record Promise(long millis, int driftPercent) {}
 }

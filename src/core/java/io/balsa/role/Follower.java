@@ -245,7 +245,7 @@ final class Follower extends Role {
         }
         Invariant.check(leader.get().equals(from), "two leaders in one term: %s and %s", leader.get(), from);
         node.history().follow(request.sender().history());
-        if (request instanceof AppendEntries.Request append && !append.noLease().orElse(false)) {
+        if (request instanceof AppendEntries.Request append && append.asksForPromise()) {
             node.renewVoterLease();
         }
         campaignTimer.onLeaderHeard(from);
@@ -318,11 +318,14 @@ final class Follower extends Role {
 
     private void answerAppend(AppendEntries.Request request, boolean success, long match) {
         EntryId hint = success ? EntryId.NONE : node.log().lastNotAbove(request.previous());
+        boolean promises = request.asksForPromise() && request.round() == seenRound && seenRound > answeredRound;
+        Optional<AppendEntries.Promise> promise = promises ? node.statePromise() : Optional.empty();
         answeredRound = seenRound;
         acknowledgedIndex = Math.max(acknowledgedIndex, match);
         tellPeer(
                 request.from(),
-                self -> new AppendEntries.Response(self, term, seenRound, success, request.previous(), match, hint));
+                self -> new AppendEntries.Response(
+                        self, term, seenRound, success, request.previous(), match, hint, promise));
     }
 
     /** The journal has synced more entries: acknowledges to the leader those that agree with its log. */

@@ -5,6 +5,7 @@ import io.balsa.model.NodeId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -17,9 +18,11 @@ import java.util.TreeMap;
  * @param votedFor candidate that received this server's vote in that term
  * @param storageIds the storage id that each peer had at first contact. A peer with the same name and another storage
  *     id may have lost its votes and log entries
+ * @param promise for how long this server may have promised a leader not to vote, when its process ends
  */
 @InternalApi
-public record HardState(long currentTerm, Optional<NodeId> votedFor, SortedMap<NodeId, Long> storageIds) {
+public record HardState(
+        long currentTerm, Optional<NodeId> votedFor, SortedMap<NodeId, Long> storageIds, Duration promise) {
     /** The state of a new server. */
     public static final HardState BLANK = new HardState(0, Optional.empty(), Collections.emptySortedMap());
 
@@ -27,13 +30,18 @@ public record HardState(long currentTerm, Optional<NodeId> votedFor, SortedMap<N
         storageIds = Collections.unmodifiableSortedMap(new TreeMap<>(storageIds));
     }
 
+    /** The state of a server that has promised nothing. */
+    public HardState(long currentTerm, Optional<NodeId> votedFor, SortedMap<NodeId, Long> storageIds) {
+        this(currentTerm, votedFor, storageIds, Duration.ZERO);
+    }
+
     /**
      * Encodes the state, big endian: term, vote (an empty name for none), number of peers, and each peer with its
-     * storage id.
+     * storage id. A promise follows in milliseconds, unless it is zero; versions before 2.0.0 ignore it.
      */
     ByteBuffer encode() {
         int names = 66 + storageIds.size() * (1 + 64 + 8);
-        ByteBuffer out = ByteBuffer.allocate(8 + names + 4);
+        ByteBuffer out = ByteBuffer.allocate(8 + names + 4 + 8);
         out.putLong(currentTerm);
         putName(votedFor.map(NodeId::name).orElse(""), out);
         out.putInt(storageIds.size());
@@ -41,6 +49,9 @@ public record HardState(long currentTerm, Optional<NodeId> votedFor, SortedMap<N
             putName(node.name(), out);
             out.putLong(id);
         });
+        if (!promise.isZero()) {
+            out.putLong(promise.toMillis());
+        }
         return out.flip();
     }
 
@@ -55,7 +66,8 @@ public record HardState(long currentTerm, Optional<NodeId> votedFor, SortedMap<N
             for (int left = in.getInt(); left > 0; left--) {
                 ids.put(NodeId.of(name(in)), in.getLong());
             }
-            return new HardState(term, vote.isEmpty() ? Optional.empty() : Optional.of(NodeId.of(vote)), ids);
+            Duration promise = Duration.ofMillis(in.hasRemaining() ? in.getLong() : 0);
+            return new HardState(term, vote.isEmpty() ? Optional.empty() : Optional.of(NodeId.of(vote)), ids, promise);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a ballot that ends too early", e);
         }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
 import io.balsa.model.EntryId;
+import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.TimeoutNow;
@@ -22,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -74,6 +76,18 @@ final class Thesis6_4_1_LeasesTest {
                 () -> cluster.roleOf(S2).equals("Leader") || cluster.roleOf(S3).equals("Leader"), "another leads");
 
         assertThat(cluster.now().minus(cutAt)).isGreaterThan(Duration.ofMillis(245));
+    }
+
+    /** Other answers stay as small as they are without leases. */
+    @Test
+    void aVoterStatesItsPromiseOnceInEachRoundThatAsksForIt() {
+        SingleServer server = SingleServer.among(S2, S3).mayVote();
+        AppendEntries.Request withoutLease =
+                new AppendEntries.Request(SingleServer.from(S2), 3, EntryId.NONE, new byte[0], 0, 2, Optional.of(true));
+
+        assertThat(server.answers(heartbeat(S2, 3)).promise()).contains(new AppendEntries.Promise(300, 10));
+        assertThat(server.answers(heartbeat(S2, 3)).promise()).isEmpty();
+        assertThat(server.answers(withoutLease).promise()).isEmpty();
     }
 
     /** A voter's promise still holds when it hears of a newer term. */

@@ -32,6 +32,7 @@ final class GrowingMessagesTest {
             "Hello.formats",
             "Hello.edition",
             "AppendEntries$Request.noLease",
+            "AppendEntries$Response.promise",
             "Hello.replica",
             "Hello.replica.digests.leftOut",
             "Hello.replica.machines",

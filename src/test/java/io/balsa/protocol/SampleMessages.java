@@ -122,7 +122,8 @@ public final class SampleMessages {
     private List<Object> rpcs() {
         return List.of(
                 new AppendEntries.Request(SENDER, 3, LAST, BYTES, 5, 9, Optional.of(true)),
-                new AppendEntries.Response(SENDER, 3, 9, false, LAST, 0, EntryId.NONE),
+                new AppendEntries.Response(
+                        SENDER, 3, 9, false, LAST, 0, EntryId.NONE, Optional.of(new AppendEntries.Promise(500, 10))),
                 new RequestVote.Request(SENDER, 3, LAST, true),
                 new RequestVote.Response(SENDER, 3, true),
                 new PreVote.Request(SENDER, 4, LAST),

@@ -19,9 +19,12 @@ import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Rejected;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A leader with a lease of 409 ms, where the shortest election timeout is 500 ms. Time passes only when the test says
@@ -32,6 +35,7 @@ final class LeaseReadsTest {
 
     private ServerHarness server = new ServerHarness(3);
     private final TestProbe<ClientReply> client = server.kit().createTestProbe();
+    private Optional<AppendEntries.Promise> promise = Optional.of(new AppendEntries.Promise(500, 10));
 
     @AfterEach
     void close() {
@@ -51,6 +55,35 @@ final class LeaseReadsTest {
         assertThat(client.receiveMessage()).isInstanceOf(Queried.class);
 
         server.pass(200);
+        query();
+        client.expectNoMessage(Duration.ofMillis(50));
+        answer(N2, lastRound());
+        assertThat(client.receiveMessage()).isInstanceOf(Queried.class);
+    }
+
+    /** Each row gives a lease of 200 ms. */
+    @ParameterizedTest
+    @CsvSource({"245, 10", "245, 1", "500, 43"})
+    void lastsAsLongAsThePromisesUnderTheLargerDrift(long millis, int driftPercent) {
+        promise = Optional.of(new AppendEntries.Promise(millis, driftPercent));
+        leadAndCommit();
+        beginToUseLeases();
+
+        server.pass(190);
+        query();
+        assertThat(client.receiveMessage()).isInstanceOf(Queried.class);
+
+        server.pass(20);
+        query();
+        client.expectNoMessage(Duration.ofMillis(50));
+    }
+
+    @Test
+    void withFollowersThatStateNoPromiseEachReadWaitsForARound() {
+        promise = Optional.empty();
+        leadAndCommit();
+        beginToUseLeases();
+
         query();
         client.expectNoMessage(Duration.ofMillis(50));
         answer(N2, lastRound());
@@ -142,7 +175,7 @@ final class LeaseReadsTest {
         server.awaitDurable();
         EntryId last = server.status().last();
         server.tell(new AppendEntries.Response(
-                voiceOf(follower), server.term(), round, true, last, last.index(), EntryId.NONE));
+                voiceOf(follower), server.term(), round, true, last, last.index(), EntryId.NONE, promise));
         server.status();
     }
 

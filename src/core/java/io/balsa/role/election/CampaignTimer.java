@@ -197,17 +197,21 @@ public final class CampaignTimer {
 
     /**
      * Returns true, and restarts the election timer, if this server should wait once more before it campaigns. There
-     * are three reasons. An early election must wait until no promise binds this server. If the timer fired much too
+     * are three reasons. An election must wait until no promise binds this server. If the timer fired much too
      * late, this process was paused, and the leader's messages may still be in the mailbox. And if a voter with a
      * higher priority is up, that voter gets the first chance.
      */
     public boolean waitsOnceMore(Optional<NodeId> leader) {
+        Duration promise = node.remainingPromise();
         if (isEarly) {
-            Duration promise = node.remainingPromise();
             if (!promise.isZero()) {
                 node.clock().armEarlyElection(promise.plusMillis(1));
             }
             return !promise.isZero();
+        }
+        if (!promise.isZero()) {
+            node.clock().armElection(); // a promise from before the start may be longer than the timeout
+            return true;
         }
         if (node.clock().isElectionLate() && !waitedAfterPause) {
             waitedAfterPause = true;

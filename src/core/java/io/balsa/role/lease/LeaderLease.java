@@ -6,48 +6,36 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * How long a leader may answer reads without another confirmation round (thesis §6.4.1): for a fixed time from the
- * moment at which it <em>began</em> a round that a quorum has answered.
+ * How long a leader may answer reads without another confirmation round (thesis §6.4.1): while a quorum is bound by its
+ * promises to vote for no other server ({@link VoterLease}).
  *
  * <p>A promise delays the election after a crash, so the leader asks for promises only while clients use lease reads.
- * Every voter that answers such a round promises to vote for no other server for {@code election-timeout.min} from when
- * it heard the leader ({@link VoterLease}), which was after the round had begun. {@link
- * io.balsa.config.Settings.Timing#lease()} explains why the lease is shorter than that. All moments are nanoseconds on
- * the leader's own monotonic clock.
+ * Each voter states the length of its promise, because its settings may differ from the leader's. The leader counts
+ * that length from the moment at which it <em>began</em> the round, which was before the voter heard of it. An answer
+ * that states no promise gives no lease. All moments are nanoseconds on the leader's own monotonic clock.
  */
 @InternalApi
 public final class LeaderLease {
-    private static final long NEVER = Long.MIN_VALUE;
+    /** A moment before all others. */
+    public static final long NEVER = Long.MIN_VALUE;
 
     /** The leader asks for promises for this long after a lease read. */
     private static final long IN_USE_FOR = Duration.ofMinutes(1).toNanos();
 
-    private static final long NO_ROUND = Long.MAX_VALUE;
-
-    private final long span;
     private final Deque<Round> open = new ArrayDeque<>();
     private long since = NEVER;
     private boolean ended;
     private long usedAt = NEVER;
     private long confirmed;
-
-    /**
-     * This round and all later ones have asked for promises. An answer confirms all earlier rounds, even those that its
-     * sender has never received, so a single round without promises voids the earlier ones.
-     */
-    private long promisedFrom = NO_ROUND;
+    private boolean needsPromises;
 
     /** A round and the moment before its first message was sent. */
     private record Round(long number, long startedAt) {}
 
-    public LeaderLease(Duration span) {
-        this.span = span.toNanos();
-    }
-
     /** Notes the beginning of a round. Must be called before its first message is sent. */
     public void begin(long round, long now) {
         open.addLast(new Round(round, now));
-        promisedFrom = usedAt != NEVER && now - usedAt < IN_USE_FOR ? Math.min(promisedFrom, round) : NO_ROUND;
+        needsPromises = usedAt != NEVER && now - usedAt < IN_USE_FOR;
     }
 
     /** A client has asked for a lease read. */
@@ -57,7 +45,17 @@ public final class LeaderLease {
 
     /** Whether the requests of the newest round must ask for promises. */
     public boolean needsPromises() {
-        return promisedFrom != NO_ROUND;
+        return needsPromises;
+    }
+
+    /** Returns the moment {@code span} after a round began; {@link #NEVER} if a quorum has answered a later round. */
+    public long after(long round, Duration span) {
+        for (Round begun : open) {
+            if (begun.number() == round) {
+                return begun.startedAt() + span.toNanos();
+            }
+        }
+        return round == confirmed && since != NEVER ? since + span.toNanos() : NEVER;
     }
 
     /** A quorum has answered {@code round} or a later one. */
@@ -76,9 +74,13 @@ public final class LeaderLease {
         ended = true;
     }
 
-    /** Whether no other server can have been elected yet. */
-    public boolean holds(long now) {
-        return !ended && confirmed >= promisedFrom && isWithin(span, now);
+    /**
+     * Whether no other server can have been elected yet.
+     *
+     * @param promisedUntil the moment up to which the promises of a quorum certainly last
+     */
+    public boolean holds(long promisedUntil, long now) {
+        return !ended && now < promisedUntil;
     }
 
     /** Whether this server was certainly the leader at some moment less than {@code nanos} ago. */

@@ -78,7 +78,7 @@ public final class LeaderReads {
     private boolean isLeadershipRecentlyConfirmed(ClientRequest.Query query) {
         long now = node.clock().now();
         return switch (query.consistency()) {
-            case LEASE -> replication.lease().holds(now);
+            case LEASE -> replication.holdsLease(now);
             case STALE -> replication.lease().isWithin(QueryAwaitingIndex.ageOnThisClock(node, query), now);
             case LINEARIZABLE -> false;
         };

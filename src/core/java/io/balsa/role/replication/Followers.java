@@ -136,6 +136,11 @@ public final class Followers {
         return reachedByQuorum(Progress::answeredRound, newest);
     }
 
+    /** The moment up to which a quorum certainly votes for no other server. The leader votes for none. */
+    long promisedUntil() {
+        return reachedByQuorum(Progress::promisedUntil, Long.MAX_VALUE);
+    }
+
     /** The latest moment since which the leader has heard from a quorum. */
     public long quorumHeard() {
         long now = node.clock().now();

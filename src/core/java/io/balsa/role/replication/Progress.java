@@ -7,6 +7,7 @@ import io.balsa.model.EntryId;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Rpc;
+import io.balsa.role.lease.LeaderLease;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -66,6 +67,7 @@ public final class Progress {
     private long timeToStore;
     private long bulkSince;
     private long answeredRound;
+    private long promisedUntil = LeaderLease.NEVER;
     private long lastHeard;
     private boolean unanswered;
 
@@ -127,6 +129,15 @@ public final class Progress {
     /** The newest confirmation round that the follower has answered. */
     long answeredRound() {
         return answeredRound;
+    }
+
+    /** The moment up to which the follower certainly votes for no other server. */
+    long promisedUntil() {
+        return promisedUntil;
+    }
+
+    void onPromise(long until) {
+        promisedUntil = Math.max(promisedUntil, until);
     }
 
     long lastHeard() {

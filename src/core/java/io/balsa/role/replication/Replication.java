@@ -28,7 +28,7 @@ public final class Replication {
     private final long term;
     private final Followers followers;
     private final SnapshotSender snapshots;
-    private final LeaderLease lease;
+    private final LeaderLease lease = new LeaderLease();
 
     private Batch lastBatch = Batch.of(Entries.EMPTY);
 
@@ -49,7 +49,6 @@ public final class Replication {
         this.node = node;
         this.followers = followers;
         this.snapshots = new SnapshotSender(node, followers);
-        this.lease = new LeaderLease(node.clock().timing().lease());
         this.term = node.currentTerm();
     }
 
@@ -68,6 +67,11 @@ public final class Replication {
     /** The lease that the answered rounds give this leader (thesis §6.4.1). */
     public LeaderLease lease() {
         return lease;
+    }
+
+    /** Whether the promises of a quorum still exclude another leader. */
+    public boolean holdsLease(long now) {
+        return lease.holds(followers.promisedUntil(), now);
     }
 
     /**
@@ -106,6 +110,11 @@ public final class Replication {
             return;
         }
         progress.onAnswered(response, node.clock().now());
+        if (response.promise().isPresent()) {
+            AppendEntries.Promise promise = response.promise().get();
+            Duration span = node.clock().timing().lease(Duration.ofMillis(promise.millis()), promise.driftPercent());
+            progress.onPromise(lease.after(response.round(), span));
+        }
         if (response.success()) {
             progress.onAccepted(response, round);
             replicate(response.from());

@@ -8,6 +8,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
+import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
@@ -105,7 +106,7 @@ public final class Node {
     public void start(Replica ownReplica, boolean hasJoined) {
         replica = ownReplica;
         joined = hasJoined;
-        voterLease = new VoterLease(clock.timing().electionMin(), storage.held(), clock.now());
+        voterLease = new VoterLease(clock.timing().electionMin(), hardState().promise(), storage.held(), clock.now());
         logTime = lastTime();
     }
 
@@ -178,17 +179,20 @@ public final class Node {
 
     /** Saves a newer term, without a vote in it; on disk when this returns. */
     public void adoptTerm(long term) {
-        storage.hardStateStore()
-                .save(new HardState(term, Optional.empty(), hardState().storageIds()));
+        saveBallot(term, Optional.empty(), hardState().storageIds());
         recorder.ballotSaved();
     }
 
     /** Saves a vote; on disk when this returns. */
     public void vote(long term, NodeId candidate) {
         clock.countElection();
-        storage.hardStateStore()
-                .save(new HardState(term, Optional.of(candidate), hardState().storageIds()));
+        saveBallot(term, Optional.of(candidate), hardState().storageIds());
         recorder.ballotSaved();
+    }
+
+    private void saveBallot(long term, Optional<NodeId> vote, SortedMap<NodeId, Long> storageIds) {
+        Duration promise = voterLease.shortened(hardState().promise(), clock.now());
+        storage.hardStateStore().save(new HardState(term, vote, storageIds, promise));
     }
 
     /** The ids of the data folders with which this server first saw the voters; persistent. */
@@ -216,7 +220,7 @@ public final class Node {
         NavigableMap<NodeId, Long> storageIds = new TreeMap<>(storageIds());
         storageIds.put(voter, storageId);
         if (canSaveBallot()) {
-            storage.hardStateStore().save(new HardState(currentTerm(), votedFor(), storageIds));
+            saveBallot(currentTerm(), votedFor(), storageIds);
         }
     }
 
@@ -250,9 +254,26 @@ public final class Node {
         voterLease.renew(clock.now());
     }
 
+    /**
+     * Returns that promise as the leader may rely on it; empty if its length cannot be saved. Only the first promise,
+     * and the first under a longer timeout, writes to the disk.
+     */
+    public Optional<AppendEntries.Promise> statePromise() {
+        Duration stated = voterLease.stated();
+        HardState saved = hardState();
+        if (saved.promise().toMillis() < stated.toMillis()) {
+            if (isStorageFull() || !canSaveBallot()) {
+                return Optional.empty();
+            }
+            storage.hardStateStore().save(new HardState(currentTerm(), votedFor(), saved.storageIds(), stated));
+        }
+        return Optional.of(
+                new AppendEntries.Promise(stated.toMillis(), clock.timing().clockDriftPercent()));
+    }
+
     /** Returns for how long that promise, or one from before the start, still binds this server. */
     public Duration remainingPromise() {
-        return voterLease.remaining(clock.now());
+        return memberStatus().isAlone() ? Duration.ZERO : voterLease.remaining(clock.now());
     }
 
     /** The last answers to operators, which are repeated when a request comes again. */

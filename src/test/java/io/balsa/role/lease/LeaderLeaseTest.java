@@ -3,61 +3,50 @@ package io.balsa.role.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class LeaderLeaseTest {
-    private final LeaderLease lease = new LeaderLease(Duration.ofNanos(100));
+    private static final Duration SPAN = Duration.ofNanos(100);
 
-    @BeforeEach
-    void beginToUse() {
-        lease.use(0);
-    }
+    private final LeaderLease lease = new LeaderLease();
 
-    /** The follower that has answered round 2 may have missed round 1. */
     @Test
-    void aRoundWithoutPromisesGivesNoLeaseAndVoidsTheOneBefore() {
+    void asksForPromisesForAMinuteAfterARead() {
         long minute = Duration.ofMinutes(1).toNanos();
+        lease.use(0);
+
         lease.begin(1, minute - 1);
+        assertThat(lease.needsPromises()).isTrue();
         lease.begin(2, minute);
         assertThat(lease.needsPromises()).isFalse();
-        lease.use(minute);
-        lease.begin(3, minute);
-
-        lease.confirm(2);
-        assertThat(lease.holds(minute)).isFalse();
-        lease.confirm(3);
-        assertThat(lease.holds(minute)).isTrue();
     }
 
     @Test
     void holdsForItsSpanFromTheBeginningOfTheRoundThatWasAnswered() {
         lease.begin(1, 1000);
-        assertThat(lease.holds(1000)).isFalse();
+        lease.begin(2, 1050);
 
-        lease.confirm(1);
-        assertThat(lease.holds(1099)).isTrue();
-        assertThat(lease.holds(1100)).isFalse();
+        assertThat(lease.holds(lease.after(1, SPAN), 1099)).isTrue();
+        assertThat(lease.holds(lease.after(1, SPAN), 1100)).isFalse();
     }
 
     @Test
-    void anAnswerToARoundAnswersThoseBeforeIt() {
+    void aLateAnswerNeverCountsFromALaterRound() {
         lease.begin(1, 1000);
         lease.begin(2, 1050);
         lease.begin(3, 1090);
         lease.confirm(2);
 
-        assertThat(lease.holds(1149)).isTrue();
-        assertThat(lease.holds(1150)).isFalse();
+        assertThat(lease.holds(lease.after(1, SPAN), 1100)).isFalse();
+        assertThat(lease.after(2, SPAN)).isEqualTo(1150);
     }
 
     @Test
     void nothingBringsItBackWhenItHasEnded() {
         lease.end();
         lease.begin(1, 1000);
-        lease.confirm(1);
 
-        assertThat(lease.holds(1000)).isFalse();
+        assertThat(lease.holds(lease.after(1, SPAN), 1000)).isFalse();
     }
 
     @Test
