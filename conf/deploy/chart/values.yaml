@@ -75,7 +75,8 @@ metrics:
 backup:
   # An existing PersistentVolumeClaim for the files. It turns the CronJob on. With TLS, tlsSecret needs backup.p12 too.
   claim: ""
-  schedule: "0 3 * * *"
+  # When summer time begins, some zones skip an hour between 23:00 and 04:00.
+  schedule: "0 4 * * *"
   # How many of the newest files stay.
   keep: 7
 

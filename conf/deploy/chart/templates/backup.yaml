@@ -1,8 +1,15 @@
-{{- /* Old files go only after the new one was checked, and never those of another cluster id. */}}
+{{- /*
+Old files go only after the new one was checked, and never those of another cluster id. A file that the next one does
+not continue, as when the cluster has come back empty, gets a name that no longer counts.
+*/}}
 {{- define "balsa.backup" }}
 find "$PREFIX"-????????T??????Z.backup.draft -prune -mmin +360 -exec rm -rf {} + 2>/dev/null || :
 /opt/balsa/bin/client.sh --timeout 60s backup save "$PREFIX-`date -u +%Y%m%dT%H%M%SZ`.backup"
-ls -dr "$PREFIX"-????????T??????Z.backup | tail -n +{{ add1 .Values.backup.keep }} | xargs rm -rfv
+set -- "$PREFIX"-????????T??????Z.backup
+while [ $# -gt {{ int .Values.backup.keep }} ]; do
+  if /opt/balsa/bin/client.sh backup compare "$1" "$2"; then rm -rfv "$1"; else mv -v "$1" "${1%.backup}.kept.backup"; fi
+  shift
+done
 {{- end }}
 
 {{- if .Values.backup.claim -}}
@@ -18,6 +25,8 @@ spec:
     spec:
       # A backup that hangs would keep all later ones from starting.
       activeDeadlineSeconds: 21600
+      # The pauses between attempts grow to six minutes, so these last for about three hours.
+      backoffLimit: 30
       template:
         {{- include "balsa.job" (dict "root" . "name" "backup" "script" (include "balsa.backup" .)) | nindent 8 }}
 {{- end }}

@@ -78,6 +78,11 @@ public record History(long id, Origin origin, boolean settled, List<Long> givenU
         return settled && origin != Origin.UNNAMED;
     }
 
+    /** Returns the id if it {@link #binds}, and otherwise 0. */
+    public long bindingId() {
+        return binds() ? id : 0;
+    }
+
     /** Whether every copy of the log has had the id from its first entry on, so that a log without it is no copy. */
     public boolean excludesUnnamed() {
         return origin != Origin.UNNAMED && origin != Origin.UPGRADED;

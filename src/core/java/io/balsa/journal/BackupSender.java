@@ -74,8 +74,9 @@ final class BackupSender {
         EntryId base = snapshot.map(open -> open.snapshot().last()).orElse(EntryId.NONE);
         EntryId last = base.index() > begin.committed().index() ? base : begin.committed();
         StorageIdentity self = storage.identity();
-        BackupHead head =
-                new BackupHead(self.clusterId(), self.group(), self.nodeId(), begin.term(), base, last, replayFiles);
+        long history = storage.historyStore().current().history().bindingId();
+        BackupHead head = new BackupHead(
+                self.clusterId(), self.group(), self.nodeId(), begin.term(), base, last, replayFiles, history);
         return new BackupStream(head, snapshot, storage.log(), pieceBytes);
     }
 

@@ -76,13 +76,21 @@ public record ReplayFiles(ByteBuffer schemas, ByteBuffer applied, ByteBuffer mac
     /** Writes nothing when there are no files. */
     public void encode(DataOutputStream out) throws IOException {
         if (schemas.hasRemaining() || applied.hasRemaining() || machines.hasRemaining()) {
-            for (ByteBuffer file :
-                    machines.hasRemaining() ? List.of(schemas, applied, machines) : List.of(schemas, applied)) {
-                byte[] bytes = new byte[file.remaining()];
-                file.duplicate().get(bytes);
-                out.writeInt(bytes.length);
-                out.write(bytes);
-            }
+            write(machines.hasRemaining() ? List.of(schemas, applied, machines) : List.of(schemas, applied), out);
+        }
+    }
+
+    /** Writes the empty files too, so that other fields can follow. */
+    public void encodeAll(DataOutputStream out) throws IOException {
+        write(List.of(schemas, applied, machines), out);
+    }
+
+    private static void write(List<ByteBuffer> files, DataOutputStream out) throws IOException {
+        for (ByteBuffer file : files) {
+            byte[] bytes = new byte[file.remaining()];
+            file.duplicate().get(bytes);
+            out.writeInt(bytes.length);
+            out.write(bytes);
         }
     }
 

@@ -31,6 +31,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verbs that save and restore backups, and {@code recover}. */
 final class BackupToolsTest {
@@ -74,6 +76,60 @@ final class BackupToolsTest {
                 .contains("\"cluster\":\"demo\",\"group\":\"main\",\"node\":\"n1\",\"term\":3,"
                         + "\"snapshotIndex\":0,\"entries\":2,"
                         + "\"lastIndex\":2,\"lastTerm\":2,\"members\":{\"n1\":\"a1\",\"n2\":\"a2\"}}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7, 2, 7, 2, 0, continues [main]",
+        "7, 2, 7, 3, 0, continues [main]",
+        "0, 2, 0, 3, 0, continues [main]",
+        "7, 2, 8, 3, 1, has another history",
+        "0, 2, 8, 3, 1, in only one",
+        "7, 3, 7, 2, 1, has gone back"
+    })
+    void aBackupReplacesOnlyOneThatItContinues(long oldId, int oldEnd, long newId, int newEnd, int code, String text)
+            throws IOException {
+        String older = backupOf("older", oldId, oldEnd);
+        String newer = backupOf("newer", newId, newEnd);
+
+        Result result = clientProcess.run("backup", "compare", older, newer);
+
+        assertThat(result.code()).as(result.err()).isEqualTo(code);
+        assertThat(result.text() + result.err()).contains(text);
+    }
+
+    @Test
+    void aDamagedBackupReplacesNone() throws IOException {
+        String damaged =
+                Files.writeString(top.resolve("damaged"), "other bytes").toString();
+
+        Result result = clientProcess.run("backup", "compare", backupOf("older", 7, 2), damaged);
+
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.err()).contains("cannot be restored", "the group main is missing");
+    }
+
+    private String backupOf(String name, long history, int entries) throws IOException {
+        try (Storage storage = Storage.open(new FileDisk(top.resolve(name + "/n1/main")), OPTIONS)) {
+            storage.historyStore()
+                    .save(
+                            history == 0
+                                    ? History.NONE
+                                    : History.founded(history).asSettled(),
+                            Lineage.NONE,
+                            Lineage.NONE);
+            storage.hardStateStore().save(new HardState(1, Optional.empty(), new TreeMap<>()));
+            for (int index = 1; index <= entries; index++) {
+                LogEntry entry = new LogEntry(new EntryId(index, 1), 0, new Payload.NoOp());
+                storage.log().append(storage.log().epoch(), List.of(Entries.of(entry)));
+            }
+            storage.log().sync();
+        }
+        String backup = top.resolve(name + ".backup").toString();
+        Result saved = clientProcess.run(
+                "backup", "save", backup, "--data", top.resolve(name).toString());
+        assertThat(saved.code()).as(saved.err()).isZero();
+        return backup;
     }
 
     /** Without this check, a backup that root writes would replace the device itself. */

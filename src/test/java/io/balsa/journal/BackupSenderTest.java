@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.History;
+import io.balsa.model.Lineage;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -162,6 +164,13 @@ final class BackupSenderTest {
         ask(0, GetBackup.CANCEL);
 
         assertThat(begin(99, 100).refusal()).isEmpty();
+    }
+
+    @Test
+    void aBackupNamesItsHistory() {
+        storage.historyStore().save(History.restored(7), Lineage.NONE, Lineage.NONE);
+
+        assertThat(backup.save(rest(begin(1, 90)).iterator()).head().history()).isEqualTo(7);
     }
 
     @Test

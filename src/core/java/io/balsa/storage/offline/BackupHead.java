@@ -18,11 +18,19 @@ import java.io.UncheckedIOException;
  * @param term the server's current term at that time
  * @param base the entry before the first one in the backup
  * @param last the newest entry in the backup
- * @param replayFiles come last, so that releases which do not know them ignore them. Their backups have none
+ * @param replayFiles follow, so that releases which do not know them ignore them. Their backups have none
+ * @param history the id of the log's {@link io.balsa.model.History}, after those files; 0 if it is not known
  */
 @InternalApi
 public record BackupHead(
-        String cluster, String group, NodeId node, long term, EntryId base, EntryId last, ReplayFiles replayFiles) {
+        String cluster,
+        String group,
+        NodeId node,
+        long term,
+        EntryId base,
+        EntryId last,
+        ReplayFiles replayFiles,
+        long history) {
 
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -33,7 +41,12 @@ public record BackupHead(
             out.writeLong(term);
             write(base, out);
             write(last, out);
-            replayFiles.encode(out);
+            if (history == 0) {
+                replayFiles.encode(out);
+            } else {
+                replayFiles.encodeAll(out);
+                out.writeLong(history);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("writing to an array cannot fail", e);
         }
@@ -58,7 +71,8 @@ public record BackupHead(
                     in.readLong(),
                     new EntryId(in.readLong(), in.readLong()),
                     new EntryId(in.readLong(), in.readLong()),
-                    ReplayFiles.decode(in));
+                    ReplayFiles.decode(in),
+                    in.available() == 0 ? 0 : in.readLong());
         }
     }
 }

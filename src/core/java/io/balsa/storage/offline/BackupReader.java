@@ -45,6 +45,11 @@ public final class BackupReader {
         return new BackupReader(name, bytes).read(snapshot, entries);
     }
 
+    /** Reads and checks only the head of a backup, and fails as {@link #read}. */
+    public static BackupHead head(String name, InputStream bytes) throws IOException {
+        return new BackupReader(name, bytes).head();
+    }
+
     /**
      * Passes pieces on while it checks them, and fails as {@link #read}. The sink gets the last piece only when all are
      * a whole backup.

@@ -298,7 +298,8 @@ public final class FolderCheck implements AutoCloseable {
                 hardState().currentTerm(),
                 base,
                 last(),
-                storage.replayFiles());
+                storage.replayFiles(),
+                history().bindingId());
         return new BackupStream(head, storage.snapshots().openNewest(base.index()), storage.log(), PAGE_BYTES);
     }
 

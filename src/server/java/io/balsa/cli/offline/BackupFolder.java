@@ -40,6 +40,15 @@ record BackupFolder(Path path, Console console) {
         return path.resolve(group + ENDING);
     }
 
+    /** Returns the files of all groups that the folder has. */
+    List<Path> files() {
+        try (Stream<Path> all = Files.list(path)) {
+            return all.filter(file -> file.toString().endsWith(ENDING)).toList();
+        } catch (IOException e) {
+            throw new StorageException("cannot read " + path, e);
+        }
+    }
+
     static Sharding shardingIn(Backup.Summary summary) {
         return summary.configuration()
                 .map(members -> members.decisions().sharding())

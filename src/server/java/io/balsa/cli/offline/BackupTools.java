@@ -41,7 +41,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = "Backs up a running cluster or a stopped node to one file, or restores a backup.",
-        subcommands = {BackupTools.Save.class, BackupTools.Inspect.class, BackupTools.Restore.class})
+        subcommands = {
+            BackupTools.Save.class,
+            BackupTools.Inspect.class,
+            BackupComparison.class,
+            BackupTools.Restore.class
+        })
 @InternalApi
 public final class BackupTools {
     private static final int SEGMENT_BYTES = 16 << 20;

@@ -15,6 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -31,6 +34,8 @@ final class ScheduledBackupIT {
             #!/bin/sh
             [ "$2" != save ] || echo saved >"$3"
             [ "$2" != "${FAILS:-}" ] || exit 5
+            [ "$2:${3##*/}" != "compare:${NOT_CONTINUED:-}" ] || exit 1
+            [ -z "${ONCE:-}" ] || [ -e "$0.failed" ] || { touch "$0.failed"; exit "$ONCE"; }
             """;
 
     /** The first was saved while the clock was far ahead. */
@@ -78,6 +83,56 @@ final class ScheduledBackupIT {
         assertThat(saved()).containsExactlyInAnyOrderElementsOf(OLD);
         assertThat(backups.resolve(".shop.draft")).doesNotExist();
         assertThat(backups.resolve("shop.prom")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,0", "8,0", "6,6", "7,7"})
+    void aFailureThatMayPassIsRetried(String first, int last) throws Exception {
+        assertThat(run(Map.of("ONCE", first, "RETRY_AFTER", "0 0"), "9").code()).isEqualTo(last);
+
+        assertThat(saved()).hasSize(last == 0 ? 4 : 3);
+    }
+
+    @Test
+    void theRetriesEnd() throws Exception {
+        Shell.Result result = run(Map.of("FAILS", "save", "RETRY_AFTER", "0 0"), "1");
+
+        assertThat(result.code()).isEqualTo(5);
+        assertThat(result.err().lines().filter(line -> line.contains("trying again")))
+                .hasSize(2);
+        assertThat(saved()).containsExactlyInAnyOrderElementsOf(OLD);
+    }
+
+    @Test
+    void aBackupThatTheNextDoesNotContinueStaysAndNoLongerCounts() throws Exception {
+        assertThat(run(Map.of("NOT_CONTINUED", OLD.get(1)), "1").code()).isZero();
+
+        assertThat(saved()).hasSize(2).contains(OLD.get(1));
+        assertThat(Files.readAllLines(backups.resolve("shop.list"))).hasSize(1).doesNotContain(OLD.get(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\r\n", "\n"})
+    void theListMayHaveAnyLineEndsAndNoLastOne(String end) throws Exception {
+        Files.writeString(backups.resolve("shop.list"), String.join(end, OLD));
+
+        assertThat(run(Map.of(), "1").code()).isZero();
+
+        assertThat(saved()).hasSize(1).doesNotContainAnyElementsOf(OLD);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"balsa-backup@.timer, OnCalendar=(\\d+):00", "chart/values.yaml, schedule: .0 (\\d+) "})
+    void theHourOfTheBackupExistsEveryNightInEveryZone(String file, String pattern) throws IOException {
+        String text = Files.readString(Path.of("conf/deploy", file));
+        LocalTime time = LocalTime.of(Integer.parseInt(text.replaceFirst("(?s).*" + pattern + ".*", "$1")), 0);
+        List<LocalDate> year =
+                LocalDate.of(2027, 1, 1).datesUntil(LocalDate.of(2028, 1, 1)).toList();
+
+        assertThat(ZoneId.getAvailableZoneIds()).noneMatch(zone -> year.stream().anyMatch(day -> ZoneId.of(zone)
+                .getRules()
+                .getValidOffsets(day.atTime(time))
+                .isEmpty()));
     }
 
     @Test
@@ -145,7 +200,7 @@ final class ScheduledBackupIT {
             assertThat(result.code()).as(result.err()).isZero();
             assertThat(saved()).hasSize(3).doesNotContain(OLD.get(0));
             Path newest = backups.resolve(
-                    Files.readAllLines(backups.resolve("shop.list")).get(3));
+                    Files.readAllLines(backups.resolve("shop.list")).get(2));
             assertThat(newest.resolve("accounts-0.backup")).isNotEmptyFile();
             assertThat(permissions(newest)).isEqualTo("rwx------");
 
