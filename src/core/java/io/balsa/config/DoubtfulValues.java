@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
  * Warns of valid settings that probably do not do what was meant: a number without a unit, a key that is set twice, a
- * value that a comment cuts off, or one that another setting turns off. Earlier versions started with all of them.
+ * value that a comment cuts off, or one that another setting turns off. A node refuses a number without a unit.
  */
 final class DoubtfulValues {
     private final ConfigReader configReader;
@@ -34,12 +35,22 @@ final class DoubtfulValues {
         collect("raft", configReader.config().getValue("raft"));
     }
 
-    /** Checks each value on its own. */
-    static DoubtfulValues check(ConfigReader configReader) {
+    /** Checks each value of a client on its own. */
+    static void check(ConfigReader configReader) {
         DoubtfulValues values = new DoubtfulValues(configReader);
-        values.typed.forEach(values::checkUnit);
-        values.typed.forEach(values::checkLine);
+        values.checkEach(values::warn);
+    }
+
+    /** Checks each value of a node on its own. Milliseconds in place of seconds would end sessions and leases. */
+    static DoubtfulValues ofNode(ConfigReader configReader) {
+        DoubtfulValues values = new DoubtfulValues(configReader);
+        values.checkEach((key, why) -> configReader.addProblem(key, key + "  " + why));
         return values;
+    }
+
+    private void checkEach(BiConsumer<String, String> withoutUnit) {
+        typed.forEach((key, value) -> missingUnit(key, value).ifPresent(why -> withoutUnit.accept(key, why)));
+        typed.forEach(this::checkLine);
     }
 
     /** Checks the settings of a node inside another program, which by default serves no HTTP. */
@@ -96,11 +107,10 @@ final class DoubtfulValues {
                         || origin.description().startsWith("system properties"));
     }
 
-    private void checkUnit(String key, ConfigValue value) {
-        ConfigReader.find(configReader.known().atKey("raft"), key)
+    private Optional<String> missingUnit(String key, ConfigValue value) {
+        return ConfigReader.find(configReader.known().atKey("raft"), key)
                 .filter(usual -> configReader.usable(key))
-                .flatMap(usual -> ValueType.missingUnit(value, usual))
-                .ifPresent(why -> warn(key, why));
+                .flatMap(usual -> ValueType.missingUnit(value, usual));
     }
 
     private void checkLine(String key, ConfigValue value) {

@@ -174,7 +174,7 @@ public record NodeConfig(
         CrossChecks.check(configReader, settings);
         CrossChecks.check(configReader, settings, http);
         RequiredPekkoEntries.check(configReader);
-        DoubtfulValues values = DoubtfulValues.check(configReader);
+        DoubtfulValues values = DoubtfulValues.ofNode(configReader);
         if (configReader.usable("raft.tls", "raft.tls.enabled")) {
             values.checkNode(settings, http);
         }

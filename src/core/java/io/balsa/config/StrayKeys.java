@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 /**
  * Reports settings of Balsa that stand outside {@code raft}, where they have no effect: after its closing brace, under
  * {@code Raft} or {@code balsa}, or in quotes. Such a key may also belong to a program or serve a substitution, so it
- * gets a warning. A file is refused only if Balsa alone reads it, and the key was meant to protect the node.
+ * gets a warning. A file is refused only if Balsa alone reads it, and the node would use a default in its place.
  */
 final class StrayKeys {
     /** The settings that protect a node. Their defaults leave it open. */
@@ -231,23 +231,26 @@ final class StrayKeys {
     }
 
     private void refuseOrWarn(String path, ConfigValue value, String key) {
-        boolean protects = PROTECTING.contains(key) && !OFF.contains(text(value));
-        if (protects
-                && value.origin().filename() != null
-                && configReader.origin(key).isEmpty()) {
+        if (value.origin().filename() != null && configReader.origin(key).isEmpty()) {
+            boolean protects = PROTECTING.contains(key) && !OFF.contains(text(value));
+            String effect = protects ? "it would not protect this node" : "the node would ignore it";
             configReader.add(
                     Optional.of(value.origin()),
-                    path + "  is outside raft { }, so it would not protect this node. Write " + key
-                            + "; if the line is not for Balsa, also set " + key + " to its default");
+                    path + "  is outside raft { }, so " + effect + ". Write " + key + withoutQuotes(path)
+                            + "; if the line is not for Balsa, remove it, or also set " + key + " to its default");
         } else {
             warn(path, value, key);
         }
     }
 
     private void warn(String path, ConfigValue value, String key) {
-        String advice = path.startsWith("\"") ? ", without quotes" : "";
-        configReader.warn(
-                Problem.at(value.origin(), path + "  is outside raft { }, so Balsa ignores it. Write " + key + advice));
+        configReader.warn(Problem.at(
+                value.origin(),
+                path + "  is outside raft { }, so Balsa ignores it. Write " + key + withoutQuotes(path)));
+    }
+
+    private static String withoutQuotes(String path) {
+        return path.startsWith("\"") ? ", without quotes" : "";
     }
 
     private void warnOfUnread(String path, ConfigValue value, String effect) {

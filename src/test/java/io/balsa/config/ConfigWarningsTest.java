@@ -53,17 +53,11 @@ final class ConfigWarningsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "http.port = 9000 | 2 http.port  is outside raft { }, so Balsa ignores it. Write raft.http.port",
-                "RAFT.data-dir = x | Write raft.data-dir",
                 "node-id = m | Write raft.node-id",
-                "\"raft.http.port\" = 9000 | Write raft.http.port, without quotes",
-                "peers.m = \"h:1\" | Write raft.peers.m",
                 "tls.enabled = on, raft.tls.enabled = off | Write raft.tls.enabled",
                 "key-store = k | nothing reads it. Did you mean raft.tls.key-store?",
                 "http.prot = 1 | Did you mean raft.http.port?",
                 "akka { a = 1, b = 2 } | 2 akka.a  is outside raft { }, and nothing reads it. Remove it",
-                "raft.client.timeout = 5 | has no unit, so it is 5 milliseconds. Write 5 s or 5 ms",
-                "raft.storage.reuse-size = 256 | has no unit, so it is 256 bytes",
                 "raft.priority = 1¶raft.priority = 2 | 3 raft.priority  is also set in line 2",
                 "raft.cluster-id = d | 2 raft.cluster-id  is also set in line 1",
                 "raft.http {¶port = 1¶host = localhost¶port = 2¶} | 5 raft.http.port  is also set in line 3",
@@ -125,10 +119,9 @@ final class ConfigWarningsTest {
         Files.writeString(folder.resolve("more.conf"), "\nquota = 1 GiB\n");
         Files.writeString(folder.resolve("inner.conf"), "priority = ${rank}\n");
 
-        assertThat(warnings("include \"more.conf\"\nrank = 3\nraft { include \"inner.conf\" }"))
-                .singleElement()
-                .asString()
-                .contains("more.conf:2 quota  is outside raft { }");
+        assertThatThrownBy(() -> warnings("include \"more.conf\"\nrank = 3\nraft { include \"inner.conf\" }"))
+                .hasMessageContainingAll("more.conf:2", "quota  is outside raft { }")
+                .hasMessageNotContaining("rank");
     }
 
     @ParameterizedTest
@@ -140,7 +133,14 @@ final class ConfigWarningsTest {
                 "raft.data-dir = \"C:\\temp\" | Write / for each backslash",
                 "raft.data-dir = \"C:\\data\" | write / for each backslash",
                 "raft.data-dir = C:\\data | write / for each backslash",
-                "raft.raft.http.token-file = t | unknown key"
+                "raft.raft.http.token-file = t | unknown key",
+                "http.port = 9000 | http.port  is outside raft { }, so the node would ignore it. Write raft.http.port",
+                "RAFT.data-dir = x | Write raft.data-dir",
+                "join = on | Write raft.join",
+                "\"raft.http.port\" = 9000 | Write raft.http.port, without quotes",
+                "peers.m = \"h:1\" | Write raft.peers.m",
+                "raft.session.expire-after = 3600 | has no unit, so it is 3600 milliseconds. Write 3600 s or 3600 ms",
+                "raft.storage.reuse-size = 256 | has no unit, so it is 256 bytes"
             })
     void aNewNodeRefusesWhatWasNotMeant(String line, String expected) {
         assertThatThrownBy(() -> warnings(line)).hasMessageContainingAll("node.conf:2", expected);
@@ -151,13 +151,18 @@ final class ConfigWarningsTest {
         "BALSA_HTTP_TOKEN_FILE, t, Did you mean RAFT_HTTP_TOKEN_FILE?",
         "raft.http.port, 1, Did you mean RAFT_HTTP_PORT?",
         "RAFT_PROTECT_READS, on, Did you mean RAFT_HTTP_PROTECT_READS?",
-        "RAFT_PEERS_NUMBER_TWO, h:1, No setting has this name",
-        "RAFT_CLIENT_TIMEOUT, 5, 5 milliseconds"
+        "RAFT_PEERS_NUMBER_TWO, h:1, No setting has this name"
     })
     void aVariableThatIsNotReadAsItWasMeant(String name, String value, String expected) throws IOException {
         Map<String, String> environment = Map.of(name, value, "BALSA_FENCE", "1", "RAFT_SERVICE_HOST", "h");
 
         assertThat(warnings("", environment)).singleElement().asString().contains(name, expected);
+    }
+
+    @Test
+    void aNodeRefusesAVariableWithoutItsUnit() {
+        assertThatThrownBy(() -> warnings("", Map.of("RAFT_CLIENT_TIMEOUT", "5")))
+                .hasMessageContainingAll("RAFT_CLIENT_TIMEOUT", "5 milliseconds");
     }
 
     @Test

@@ -41,10 +41,10 @@ final class NodeCommandTest {
     void checkDoesNotSayOkOverASettingThatIsIgnored() throws IOException {
         Path file = Files.writeString(
                 folder.resolve("node.conf"),
-                "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\" }\nhttp.port = 9000\n");
+                "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\" }\nhttp.prot = 9000\n");
 
         assertThat(run(file.toString(), "--check")).isZero();
-        assertThat(err.toString()).startsWith("warning: ").contains("node.conf:2 http.port  is outside raft { }");
+        assertThat(err.toString()).startsWith("warning: ").contains("node.conf:2 http.prot  is outside raft { }");
         assertThat(out).hasToString("n of c/main: can start, with 1 warning\n");
     }
 
