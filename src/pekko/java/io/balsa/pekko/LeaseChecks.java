@@ -86,11 +86,29 @@ final class LeaseChecks {
 
     /**
      * @param host of the application's actor system, if it has one
+     * @throws BadConfigException when other hosts can join that actor system, but cannot reach the nodes
      */
-    static List<String> warnings(Config config, TimeoutSettings timeouts, Optional<String> host) {
+    static void requireSharedNodes(Config config, Optional<String> host) {
+        Collection<String> peers = peers(config);
+        Predicate<String> isLoopback = HostName::isLoopback;
+        boolean allHere = !peers.isEmpty()
+                && peers.stream().map(peer -> PeerAddress.parse(peer).host()).allMatch(isLoopback);
+        if (allHere && host.filter(isLoopback.negate()).isPresent() && !config.getBoolean("raft.development")) {
+            throw BadConfigException.of(
+                    config.getValue("raft.peers").origin(),
+                    "raft.peers has only loopback addresses, so each host would grant its own leases: give all members"
+                            + " of the Pekko Cluster the same nodes, or set raft.development = on for a single host");
+        }
+    }
+
+    private static Collection<String> peers(Config config) {
+        return ClientConfig.ofApplication(config).members().values();
+    }
+
+    static List<String> warnings(Config config, TimeoutSettings timeouts) {
         List<String> warnings = new ArrayList<>();
         checkTimes(config, timeouts, warnings);
-        checkPeers(config, host, warnings);
+        checkPeers(config, warnings);
         if (config.hasPath(ENDS_WHEN_DOWN) && !config.getBoolean(ENDS_WHEN_DOWN)) {
             warnings.add("a downed actor system keeps its leases until it ends: set " + ENDS_WHEN_DOWN + " to on");
         }
@@ -128,16 +146,8 @@ final class LeaseChecks {
                 || !config.getString("raft.discovery.address").isEmpty();
     }
 
-    private static void checkPeers(Config config, Optional<String> host, List<String> warnings) {
-        Collection<String> peers = ClientConfig.ofApplication(config).members().values();
-        Predicate<String> isLoopback = HostName::isLoopback;
-        boolean allHere =
-                peers.stream().map(peer -> PeerAddress.parse(peer).host()).allMatch(isLoopback);
-        if (allHere && host.filter(isLoopback.negate()).isPresent()) {
-            warnings.add("raft.peers has only loopback addresses, so each machine would grant its own leases:"
-                    + " give all members of the Pekko Cluster the same nodes");
-        }
-        if (peers.size() % 2 == 0 && mayHaveNode(config)) {
+    private static void checkPeers(Config config, List<String> warnings) {
+        if (peers(config).size() % 2 == 0 && mayHaveNode(config)) {
             warnings.add(
                     "raft.peers has an even number of nodes, so a split may leave no side with leases: use 3 or 5");
         }

@@ -34,7 +34,7 @@ final class LeaseTrial {
 
     /** Warns of doubtful settings. Then tries until it succeeds, and logs each result. */
     void begin() {
-        LeaseChecks.warnings(config, timeouts, self.getHost()).forEach(LOG::warn);
+        LeaseChecks.warnings(config, timeouts).forEach(LOG::warn);
         repeat();
     }
 

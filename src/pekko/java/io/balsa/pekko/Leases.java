@@ -45,11 +45,18 @@ final class Leases {
         this.cluster = cluster;
     }
 
-    /** Returns the locks for leases with these settings. The first call begins their trial. */
+    /**
+     * Returns the locks for leases with these settings. The first call begins their trial.
+     *
+     * @throws io.balsa.config.BadConfigException when the leases would not exclude other hosts
+     */
     synchronized AsyncLocks locks(TimeoutSettings settings) {
         Timing timing = new Timing(settings.getHeartbeatTimeout(), settings.getHeartbeatInterval());
         AsyncLocks locks = sessions.get(timing);
         if (locks == null) {
+            LeaseChecks.requireSharedNodes(
+                    system.settings().config(),
+                    system.provider().getDefaultAddress().getHost());
             locks = new AsyncLocks(cluster, timing.timeToLive(), timing.renewalInterval());
             sessions.put(timing, locks);
             if (closed) {

@@ -1,6 +1,7 @@
 package io.balsa.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LeaseChecksTest {
     static final String ONE_PEER =
             "raft { cluster-id = shop, node-id = a, peers.a = \"pekko://raft@db1:7051/user/raft\" }\n";
+
+    private static final String ON_LOOPBACK = "raft.peers.a = \"localhost:7051\"\n";
 
     private static final String RIGHT = ONE_PEER + """
             pekko.cluster {
@@ -57,6 +60,26 @@ final class LeaseChecksTest {
     }
 
     @Test
+    void anActorSystemOnTheNetworkGetsNoLeasesFromNodesOnLoopback() {
+        assertThatThrownBy(() -> LeaseChecks.requireSharedNodes(config(ON_LOOPBACK), Optional.of("db1")))
+                .isInstanceOf(BadConfigException.class)
+                .hasMessageContainingAll("each host would grant its own leases", "raft.development = on");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            raft.development = on | db1
+            raft.development = off | 127.0.0.1
+            raft.development = off |
+            raft.peers.a = "db1:7051" | db1
+            raft { node-id = null, client.endpoints = ["http://127.0.0.1:8051"] } | db1
+            """)
+    void nodesOnLoopbackServeOneHost(String setting, String host) {
+        assertThatCode(() -> LeaseChecks.requireSharedNodes(config(ON_LOOPBACK + setting), Optional.ofNullable(host)))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
     void otherLeasesAreLeftAlone() {
         assertThat(LeaseChecks.usedLeases(config("raft.lease { lease-class = Other, heartbeat-timeout = 0 }")))
                 .isEmpty();
@@ -81,7 +104,6 @@ final class LeaseChecksTest {
             raft.lease.lease-operation-timeout = 1 s | raise lease-operation-timeout
             raft.lease.heartbeat-timeout = 61 m | cuts heartbeat-timeout to 3600000 ms
             pekko.cluster.sharding.coordinator-singleton.use-lease = raft.lease | stops the shard region for good
-            raft.peers.a = "pekko://raft@localhost:7051/user/raft" | each machine would grant its own
             raft.peers.b = "pekko://raft@db2:7051/user/raft" | use 3 or 5
             pekko.cluster.run-coordinated-shutdown-when-down = off | keeps its leases
             pekko.cluster.downing-provider-class = "" | set pekko.cluster.downing-provider-class
@@ -96,7 +118,7 @@ final class LeaseChecksTest {
     }
 
     private static List<String> warnings(Config config) {
-        return LeaseChecks.warnings(config, LeaseChecks.usedLeases(config).get(0), Optional.of("db1"));
+        return LeaseChecks.warnings(config, LeaseChecks.usedLeases(config).get(0));
     }
 
     private static Config config(String setting) {
