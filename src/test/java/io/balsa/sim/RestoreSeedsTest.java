@@ -16,6 +16,7 @@ import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.Backup;
 import io.balsa.storage.offline.FolderCheck;
 import io.balsa.storage.offline.ForcedConfiguration;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,25 @@ final class RestoreSeedsTest {
                 ForcedConfiguration.recover(survivor, server.storageOptions(), members());
             });
         });
+    }
+
+    @Test
+    void aRecoveredServerLeadsOnlyWhenItsClockIsSet() {
+        SimDisk survivor = grantAndCopyDisk(1);
+        long now = incident.cluster().environment().wallMillis();
+        incident = new Incident(1, 1);
+        Cluster cluster = incident.cluster();
+        cluster.safety().expectScriptedPeers();
+        cluster.server(Cluster.S1).inheritDisk(survivor);
+        ForcedConfiguration.recover(survivor, cluster.server(Cluster.S1).storageOptions(), members());
+
+        cluster.environment().setWallMillis(0);
+        assertThat(cluster.boot().runFor(Duration.ofSeconds(5)).roleOf(Cluster.S1))
+                .isEqualTo("Follower");
+
+        cluster.environment().setWallMillis(now + 5000);
+        cluster.awaitLeader();
+        grant("next");
     }
 
     /** Returns the disk that S1 had before the last grants. */

@@ -100,6 +100,7 @@ public final class LocalReplica implements Replica {
         this.suspension = new Suspension(node, files);
         this.digestCheck = new DigestCheck(node, others, suspension);
         this.refill = new Refill(node, others);
+        NextGeneration.reportClock(node);
         this.poison = new Poison(node, others);
         this.store = new StoreHealth(node);
         this.placement = code.placement().create(node, others, applied);
@@ -131,7 +132,9 @@ public final class LocalReplica implements Replica {
      */
     @Override
     public Eligibility eligibility(NodeId member) {
-        if (member.equals(node.id())) {
+        if (member.equals(node.id()) && NextGeneration.awaitsClock(node)) {
+            return Eligibility.INELIGIBLE;
+        } else if (member.equals(node.id())) {
             return refill.damage().isPresent()
                     ? Eligibility.ONLY_TO_HAND_OVER
                     : eligibility(isSuspended(), poison.index());

@@ -34,6 +34,24 @@ final class NextGeneration {
 
     private NextGeneration() {}
 
+    /** Whether the server must not lead yet, because it would take a generation from a clock that was never set. */
+    static boolean awaitsClock(Node node) {
+        return node.configuration().decisions().restored()
+                && !isSet(node.clock().wallMillis());
+    }
+
+    /** Tells the operator of a starting server why it does not lead. */
+    static void reportClock(Node node) {
+        if (awaitsClock(node)) {
+            node.logger()
+                    .warn(
+                            "{} does not lead its restored log while its clock says {}, because fences would repeat;"
+                                    + " set the clock",
+                            node.id(),
+                            Instant.ofEpochMilli(node.clock().wallMillis()));
+        }
+    }
+
     /**
      * Returns the configuration that begins a generation, if the log of a new leader needs one. It comes before any
      * command. If it is lost with this leader, it has had no effect, and the next leader chooses again. It changes no
@@ -76,6 +94,10 @@ final class NextGeneration {
     }
 
     private static boolean isPlausible(long before, long millis) {
-        return millis >= EARLIEST_MILLIS && millis <= LATEST_MILLIS && TimeUnit.MILLISECONDS.toMicros(millis) > before;
+        return isSet(millis) && TimeUnit.MILLISECONDS.toMicros(millis) > before;
+    }
+
+    private static boolean isSet(long millis) {
+        return millis >= EARLIEST_MILLIS && millis <= LATEST_MILLIS;
     }
 }
