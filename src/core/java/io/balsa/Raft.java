@@ -93,7 +93,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
      * @throws io.balsa.config.system.IncompatibleLibrariesException when a library on the class path is incompatible
      * @throws IllegalStateException when the class path has two versions of Balsa
      * @throws RuntimeException when recovery fails, because the data folder belongs to another node, is in use by
-     *     another process, or is damaged
+     *     another process, is damaged, or has run a state machine that is missing or replaced
      */
     public static Raft start(Config config, StateMachine machine) {
         return start(NodeConfig.of(config), machine, Optional.empty());

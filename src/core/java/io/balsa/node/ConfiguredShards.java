@@ -8,6 +8,7 @@ import io.balsa.config.Settings;
 import io.balsa.config.ShardSettings;
 import io.balsa.config.WaitingRoom;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.guard.GroupFolder;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;

@@ -3,6 +3,7 @@ package io.balsa.node;
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.guard.GroupFolder;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.Stored;

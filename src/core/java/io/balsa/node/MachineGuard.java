@@ -3,13 +3,14 @@ package io.balsa.node;
 import io.balsa.InternalApi;
 import io.balsa.config.ClassPath;
 import io.balsa.config.Settings;
+import io.balsa.guard.GroupFolder;
+import io.balsa.guard.MachineRecord;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.Stored;
 import io.balsa.machine.version.RecordedSchemas;
 import io.balsa.model.Decisions;
 import io.balsa.protocol.reply.Digests;
-import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.store.Engine;
 import java.io.IOException;
@@ -70,24 +71,16 @@ public record MachineGuard(SortedMap<String, MachineClass> classes, NamedMachine
     }
 
     /**
-     * Checks that a folder may run these machines. It leaves that of another node to the server, which has a better
-     * reason to refuse it.
+     * Checks that a folder may run these machines.
      *
-     * @param ranKeyValues whether a folder without a record has run the key-value store; empty if that is unknown
+     * @param ranKeyValues whether a shard was set up for the key-value store; empty if that is unknown
      * @throws io.balsa.storage.FolderRefusedException when it has the data of other machines or records
      */
     public void require(GroupFolder folder, Optional<Boolean> ranKeyValues) {
-        if (!folder.isOwn()) {
-            return;
+        record(folder).require(ranKeyValues);
+        if (folder.isOwn()) {
+            schemasIn(folder);
         }
-        try {
-            record(folder).require(ranKeyValues, ofProgram);
-        } catch (FolderRefusedException other) {
-            if (!folder.awaitsFirstEntry()) {
-                throw other;
-            }
-        }
-        schemasIn(folder);
     }
 
     /** Records the machines in a folder, before any of them can get a command. */
@@ -96,7 +89,8 @@ public record MachineGuard(SortedMap<String, MachineClass> classes, NamedMachine
     }
 
     private MachineRecord record(GroupFolder folder) {
-        return new MachineRecord(folder, classes, HostedMachines.of(all));
+        return new MachineRecord(
+                folder, all, Optional.of(classes.get(Digests.MAIN).key()).filter(key -> !ofProgram));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.balsa.config.BadConfigException;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.config.ShardSettings;
+import io.balsa.guard.GroupFolder;
 import io.balsa.model.ShardSet;
 import io.balsa.storage.OpenFiles;
 import java.io.IOException;

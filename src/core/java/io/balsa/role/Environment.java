@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.config.Settings;
+import io.balsa.guard.MachineRecord;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.NodeId;
@@ -59,7 +60,12 @@ public record Environment(
         LongSupplier wallMillis,
         Engine.Provider engines) {
 
-    /** The environment of a real node: files, Artery and the system's clock. */
+    /**
+     * The environment of a real node: files, Artery and the system's clock. Its server records the state machines in
+     * the data folder.
+     *
+     * @throws RuntimeException when that folder has run a state machine that is missing or replaced
+     */
     public static Environment production(Settings settings, StateMachine machine) {
         return production(settings, new FileDisk(settings.dataDir()), machine);
     }
@@ -70,6 +76,7 @@ public record Environment(
      * @param disk for the folder {@code raft.data-dir}
      */
     public static Environment production(Settings settings, FileDisk disk, StateMachine machine) {
+        Runnable recordMachines = MachineRecord.claim(settings, disk, machine);
         return new Environment(
                 settings,
                 new GuardedDisk(disk),
@@ -78,7 +85,7 @@ public record Environment(
                 new SecureRandom(),
                 NamedMachines.of(machine),
                 new NodeView(),
-                inspection -> {},
+                inspection -> recordMachines.run(),
                 trace(settings),
                 System::currentTimeMillis,
                 Engine.Provider.onClassPath());

@@ -104,7 +104,7 @@ public record StoredShards(LocalShards shards, Disk mainDisk, ShardDisks disks) 
 
     private String declaration(ShardSet set, Collection<Hello.DeclaredShards> members) {
         Stream<String> recorded = set.groups().stream()
-                .flatMap(group -> new ReplicaFiles(disks.open(group)).machines().stream())
+                .flatMap(group -> new ReplicaFiles(disks.open(group)).machines(ReplicaFiles.MACHINES).stream())
                 .filter(line -> line.startsWith(Digests.MAIN))
                 .map(line -> line.substring(Digests.MAIN.length()).strip());
         return Stream.concat(

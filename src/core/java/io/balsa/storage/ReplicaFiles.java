@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files in a data folder about its replica of the state. All but the first five exist only while something is
+ * The files in a data folder about its replica of the state. All but the first six exist only while something is
  * wrong. None holds anything that the server has promised, so an operator may delete them while the server is stopped.
  *
  * <pre>
  * shapes-1       a line for each request and state of a typed machine: its name, its version, and the record
  * applied-1      which commands a typed machine has applied; see {@link AppliedFile}
- * machines       a line for each machine that bin/node.sh has run, unless that is only the key-value store
+ * machines       a line for each state machine that the folder has run, unless that is only the key-value store
+ * machines-2     the same for those that an older release would refuse there
  * joining        exists while a node of raft.discovery asks for its first vote
  * voter          the storage id, if a configuration without storage ids means this folder
  * suspended      one line of text: why the server answers no reads and does not lead
@@ -31,6 +32,8 @@ import java.util.Optional;
 public final class ReplicaFiles {
     /** The file that an operator edits to allow another machine. */
     public static final String MACHINES = "machines";
+
+    public static final String OTHER_MACHINES = "machines-2";
 
     static final String SCHEMAS = "shapes-1";
     private static final String JOINING = "joining";
@@ -63,18 +66,18 @@ public final class ReplicaFiles {
     }
 
     /** @throws FolderRefusedException when the file cannot be read, because another machine would go unnoticed */
-    public List<String> machines() {
+    public List<String> machines(String file) {
         try {
-            return read(MACHINES).stream().flatMap(String::lines).toList();
+            return read(file).stream().flatMap(String::lines).toList();
         } catch (CorruptionException unreadable) {
-            throw new FolderRefusedException("the file " + MACHINES + " in " + disk + " cannot be read ("
+            throw new FolderRefusedException("the file " + file + " in " + disk + " cannot be read ("
                     + unreadable.reason() + "). Check the disk, and copy that file from another node; nothing is lost");
         }
     }
 
     /** @throws IOException also when the disk is full */
-    public void saveMachines(Collection<String> lines) throws IOException {
-        disk.replace(MACHINES, ByteBuffer.wrap((String.join("\n", lines) + "\n").getBytes(UTF_8)));
+    public void saveMachines(String file, Collection<String> lines) throws IOException {
+        disk.replace(file, ByteBuffer.wrap((String.join("\n", lines) + "\n").getBytes(UTF_8)));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.balsa.launcher;
 
 import io.balsa.config.Settings;
-import io.balsa.node.GroupFolder;
+import io.balsa.guard.GroupFolder;
 import io.balsa.storage.StorageIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;

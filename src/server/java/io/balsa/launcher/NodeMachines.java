@@ -4,11 +4,11 @@ import io.balsa.config.ClassPath;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.guard.GroupFolder;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.ShardSet;
 import io.balsa.node.ConfiguredMachines;
 import io.balsa.node.ConfiguredShards;
-import io.balsa.node.GroupFolder;
 import io.balsa.node.GuardedShardMachine;
 import io.balsa.node.MachineGuard;
 import io.balsa.shard.LocalShards;
@@ -46,16 +46,15 @@ record NodeMachines(Settings node, MachineGuard main, LocalShards shards) {
     }
 
     /**
-     * Checks that the folder of the main group may run these machines, and records them there.
+     * Checks that the folder of the main group may run these classes. Its server records them.
      *
      * @throws io.balsa.storage.FolderRefusedException when it has the data of others
      */
-    void claimFolder() {
+    void requireFolder() {
         GroupFolder folder = GroupFolder.of(node, node.group());
-        main.require(folder, Optional.of(true));
+        main.require(folder, Optional.empty());
         if (!folder.hasData()) {
             main.judgeTypes(folder, Optional.empty()); // otherwise the server does, which knows the versions in the log
         }
-        main.recordIn(folder);
     }
 }

@@ -126,7 +126,7 @@ final class NodeStarter {
         System.setProperty(NAME_IN_LOG, settings.group() + "/" + settings.nodeId());
         try {
             NodeMachines machines = machines(config);
-            machines.claimFolder();
+            machines.requireFolder();
             machines.own().forEach((name, type) -> LOG.info("The state machine {} is {}", name, type));
             FileDisk disk = new FileDisk(settings.dataDir());
             disk.reserve();

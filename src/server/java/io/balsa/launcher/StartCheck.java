@@ -1,12 +1,12 @@
 package io.balsa.launcher;
 
 import io.balsa.config.Settings;
+import io.balsa.guard.GroupFolder;
 import io.balsa.machine.version.ReplayTrial;
 import io.balsa.machine.version.SupportedVersions;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.ShardSet;
-import io.balsa.node.GroupFolder;
 import io.balsa.node.MachineGuard;
 import io.balsa.shard.StoredShards;
 import io.balsa.storage.AppliedFile;
@@ -32,7 +32,7 @@ record StartCheck(NodeMachines machines, Consumer<String> warnings) {
         Settings node = machines.node();
         StoredShards shards = StoredShards.of(machines.shards());
         GroupFolder main = GroupFolder.of(node, node.group());
-        machines.main().require(main, Optional.of(true));
+        machines.main().require(main, Optional.empty());
         Optional<Decisions> decisions = read(main, machines.main());
         machines.main().judgeTypes(main, decisions).forEach(warnings);
         decisions.ifPresent(newest -> shards.requireDeclared(newest.sharding(), List.of()));

@@ -74,6 +74,7 @@ final class ArchitectureTest {
             Map.entry(
                     "role",
                     List.of(
+                            "guard",
                             "journal",
                             "machine",
                             "storage",
@@ -90,6 +91,7 @@ final class ArchitectureTest {
             Map.entry("client", List.of("protocol", "config", "tls", "transport", "lock", "startup")),
             Map.entry("kv", List.of("machine", "protocol", "storage", "store")),
             Map.entry("lock", List.of("machine")),
+            Map.entry("guard", List.of("config", "kv", "machine", "protocol", "storage")),
             Map.entry(
                     "warmup",
                     List.of("client", "config", "kv", "protocol", "role", "storage", "store", "trace", "platform")),
@@ -97,6 +99,7 @@ final class ArchitectureTest {
                     "node",
                     List.of(
                             "config",
+                            "guard",
                             "machine",
                             "protocol",
                             "role",

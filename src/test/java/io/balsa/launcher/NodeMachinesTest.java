@@ -10,6 +10,7 @@ import io.balsa.example.Bank;
 import io.balsa.example.BankV2;
 import io.balsa.example.Counter;
 import io.balsa.example.WorkQueue;
+import io.balsa.guard.MachineRecord;
 import io.balsa.it.fixture.CountingMachine;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.version.RecordedSchemas;
@@ -189,7 +190,7 @@ final class NodeMachinesTest {
         assertThat(record()).doesNotExist();
 
         assertRefused("has run the key-value store as its main machine", BANK);
-        assertRefused("Remove that setting, also if it is called raft.extension", "extension." + COUNTER);
+        assertRefused("Remove that setting", "extension." + COUNTER);
         run(QUEUE);
     }
 
@@ -250,7 +251,7 @@ final class NodeMachinesTest {
     }
 
     private void assertRefused(String reason, String... settings) throws IOException {
-        assertThatThrownBy(machines(settings)::claimFolder)
+        assertThatThrownBy(machines(settings)::requireFolder)
                 .isInstanceOf(FolderRefusedException.class)
                 .hasMessageContaining(reason);
         assertThat(check(settings)).isEqualTo(7);
@@ -259,9 +260,12 @@ final class NodeMachinesTest {
     /** Leaves in the folder what a start with these settings leaves. */
     private void run(String... settings) throws IOException {
         NodeMachines machines = machines(settings);
-        machines.claimFolder();
+        machines.requireFolder();
         Settings node = config().settings();
+        Runnable recordMachines = MachineRecord.claim(
+                node, new FileDisk(node.dataDir()), machines.main().all());
         open(node).close();
+        recordMachines.run();
         new RecordedSchemas(machines.main().all(), new ReplicaFiles(new FileDisk(node.dataDir()))).save(Decisions.NONE);
     }
 

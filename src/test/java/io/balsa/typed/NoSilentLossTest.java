@@ -20,6 +20,8 @@ import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.Date;
@@ -147,7 +149,7 @@ final class NoSilentLossTest {
     }
 
     @Test
-    void aReplayWithoutTheMachineOfAnAppliedCommandStopsTheNode() {
+    void aReplayWithoutTheMachineOfAnAppliedCommandNeedsTheWordOfTheOperator() throws IOException {
         LARGEST.set(100);
         Supplier<NamedMachines> both = () -> NamedMachines.of(new Counter()).with("till", Till.plain());
         try (TestCluster cluster = TestCluster.of(both).nodes(1).allowFailures().start()) {
@@ -157,10 +159,16 @@ final class NoSilentLossTest {
             node.crash();
 
             assertThat(failureOf(() -> NamedMachines.of(new Counter()), cluster, node))
-                    .hasMessageContainingAll("was applied before", "no machine \"till\"");
+                    .hasMessageContaining("has run the machine till");
 
             node.restart(both);
             assertThat(join(till.submit(new Pay(0)))).isEqualTo(42);
+
+            node.stop();
+            Path data = Path.of(cluster.config().getString("raft.data-dir"), node.id(), "main");
+            Files.writeString(data.resolve("machines"), "(main) " + Counter.class.getName());
+            node.restart(Counter::new);
+            assertThat(join(cluster.client().submit(new byte[1])).index()).isPositive();
         }
     }
 

@@ -108,7 +108,7 @@ final class TypedClusterTest {
             assertThat(add(cluster, 1)).isEqualTo(101);
             node.crash();
             assertThatThrownBy(() -> node.restart(() -> Adder.upTo(2))).hasMessageContaining("only up to version 2");
-            assertThatThrownBy(() -> node.restart(Counter::new)).hasMessageContaining("only up to version 1");
+            assertThatThrownBy(() -> node.restart(Counter::new)).hasMessageContaining("as its main machine");
             assertThatThrownBy(() -> node.restart(Adder.only(3))).hasMessageContaining("has version 1");
 
             node.restart(() -> Adder.upTo(3));

@@ -9,8 +9,6 @@ import io.balsa.machine.StateMachine;
 import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.reply.Digests;
 import io.balsa.protocol.reply.MachineVersion;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,8 +81,10 @@ public final class MachineCodes {
                 .collect(Collectors.toSet());
     }
 
-    /** Reads the state machines' part of a snapshot, and returns whether the main one is the key-value store. */
-    public static boolean isOfKeyValues(InputStream snapshot) throws IOException {
-        return !HostedMachines.sectionsIn(snapshot).contains(KEYS);
+    /** Returns whether the sections of a snapshot are those of a key-value store; empty if they do not show that. */
+    public static Optional<Boolean> isOfKeyValues(List<String> sections) {
+        return sections.stream().anyMatch(name -> name.startsWith(BUILT_IN))
+                ? Optional.of(!sections.contains(KEYS))
+                : Optional.empty();
     }
 }

@@ -7,7 +7,6 @@ import io.balsa.machine.HostedMachines;
 import io.balsa.machine.Routing;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.Decisions;
-import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
 import java.util.ArrayList;
@@ -139,15 +138,6 @@ public final class RecordedSchemas {
                 .map(moved -> "version " + version + " of the state machine " + machine + " moves " + moved
                         + ", but stored data stays in its shard. Put @RoutingKey back; nothing is lost. For another"
                         + " key, add a request with a new name, and move the data to a new set");
-    }
-
-    /** Returns the names of the typed machines that a folder has run, and that are not among these. */
-    static Set<String> missingIn(HostedMachines machines, ReplicaFiles files) {
-        return files.schemas().stream()
-                .filter(line -> !line.startsWith("="))
-                .map(line -> line.split(" ", 2)[0])
-                .filter(name -> !name.equals(Digests.MAIN) && !machines.names().contains(name))
-                .collect(Collectors.toSet());
     }
 
     private boolean isSaved(Version version, Set<String> now) {

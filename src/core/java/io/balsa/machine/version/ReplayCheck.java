@@ -8,12 +8,10 @@ import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SchemaMachine;
 import io.balsa.machine.context.ApplierParts;
 import io.balsa.machine.session.CommandResult;
-import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.storage.AppliedFile;
 import io.balsa.storage.FolderRefusedException;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -22,7 +20,7 @@ import org.slf4j.Logger;
  *
  * <p>A typed machine refuses a command that it cannot read, and the log keeps such commands too. So a replay alone
  * cannot tell them from acknowledged commands that changed code no longer reads. The {@link AppliedFile} can. It is
- * written before any client gets an answer, and only if there is or was a typed machine.
+ * written before any client gets an answer, and only if there is a typed machine.
  */
 @InternalApi
 public final class ReplayCheck {
@@ -38,9 +36,6 @@ public final class ReplayCheck {
     private Optional<AppliedFile> applied = Optional.empty();
     private int warnings;
 
-    /** The names of the typed machines that the folder has run, and that this code lacks. */
-    private Set<String> missing = Set.of();
-
     public ReplayCheck(ApplierParts parts, Logger log) {
         this.log = log;
         this.machines = parts.machine().members();
@@ -49,8 +44,7 @@ public final class ReplayCheck {
     }
 
     public void start() {
-        missing = RecordedSchemas.missingIn(machines, parts.snapshots().replicaFiles());
-        if (typed.length > 0 || !missing.isEmpty()) {
+        if (typed.length > 0) {
             applied = Optional.of(parts.snapshots()
                     .replicaFiles()
                     .openApplied(parts.recovered().index()));
@@ -72,10 +66,6 @@ public final class ReplayCheck {
             return;
         }
         AppliedFile before = applied.get();
-        if (isForMissingMachine(command)) {
-            requireNeverApplied(index, command, before);
-            return;
-        }
         SchemaMachine refusing = refusing(command, result.reply());
         if (!before.has(index)) {
             if (refusing != null) {
@@ -94,22 +84,6 @@ public final class ReplayCheck {
                 index,
                 "was refused before, because it could not be read, and this code would apply it",
                 IF_WRONG_BEFORE);
-    }
-
-    private boolean isForMissingMachine(byte[] command) {
-        return !missing.isEmpty()
-                && machines.machineFor(command) == null
-                && missing.contains(MachineAddress.name(command));
-    }
-
-    private void requireNeverApplied(long index, byte[] command, AppliedFile before) {
-        if (!before.has(index)) {
-            before.refused(index);
-            warnIfOld(index, () -> "there is no machine \"" + MachineAddress.name(command) + "\"");
-        } else if (!before.wasRefused(index)) {
-            throw new FolderRefusedException("the command at index " + index + " was applied before, and now there is"
-                    + " no machine \"" + MachineAddress.name(command) + "\". Start the node with it; nothing is lost");
-        }
     }
 
     /** Returns the machine that could not read the command; null if there is none. */

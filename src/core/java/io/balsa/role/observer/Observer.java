@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Gives tests access to a server's state, so that they can check invariants. */
+/** Learns that a server has recovered, and gives tests access to its state, so that they can check invariants. */
 @FunctionalInterface
 @InternalApi
 public interface Observer {

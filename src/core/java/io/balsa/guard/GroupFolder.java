@@ -1,4 +1,4 @@
-package io.balsa.node;
+package io.balsa.guard;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
