@@ -16,8 +16,8 @@
  *               they need. The core's jar has these classes too; config.JarVersions refuses a mix of two versions
  * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
  *               protocol, role, startup, journal, storage, store, machine, client, config, tls, transport, threads,
- *               platform, trace, measure, monitor, warmup, node; typed (typed state machines); kv and lock (the
- *               built-in state machines); shard (several groups in one node)
+ *               platform, trace, measure, monitor, warmup, guard, node; typed (typed state machines); kv and lock
+ *               (the built-in state machines); shard (several groups in one node)
  * src/rocksdb   the engine for state on disk (rocksdb); no other module has native code
  * src/server    the programs: command line (cli), HTTP, metrics and dashboard (http), node process (launcher), and the
  *               output that the command line and HTTP share (show)
@@ -140,6 +140,7 @@
  *   a session ends                              machine.session.Sessions: closed or expired; SessionLimits: too many
  *   a full state refuses a write                machine.quota.Quota, with the sizes of each machine.Sized; the
  *                                               default is in config.HeapDefaults
+ *   a typed state without a size is measured    machine.quota.StateGauge says when; typed.StateSize computes it
  *   replicas are compared, one is suspended     role.replica has the overview; machine.replica.Digester,
  *                                               role.replica.DigestCheck
  *   a state machine throws an exception         machine.replica.PoisonCommands; role.replica.Poison
@@ -187,6 +188,7 @@
  *   a peer's message is refused                 role.admission.PeerAdmission: other cluster, other data folder, or
  *                                               forged sender
  *   bin/node.sh runs a user's state machine     launcher.NodeMachines; show.machine.JsonClient sends it JSON
+ *   a node lacks one of its state machines      guard.MachineRecord refuses the start
  *   an HTTP request finds its route             http.RouteTable; http.access.Authenticator checks tokens
  *   keys are exported or imported               cli.bulk has the overview; cli.bulk.Export, cli.bulk.Import
  *   diagnose finds a problem                    show.diagnosis.Diagnosis; show.diagnosis.ShardFindings for many shards

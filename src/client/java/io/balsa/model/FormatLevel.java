@@ -51,7 +51,7 @@ public final class FormatLevel {
 
     /**
      * A session applies its client's commands in the order of their sequence numbers. The key-value store says when
-     * changed keys expire.
+     * changed keys expire. A typed state that declares no size is measured, and counts towards the quota.
      */
     public static final int EIGHTH = 8;
 

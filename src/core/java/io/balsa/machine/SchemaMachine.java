@@ -32,6 +32,11 @@ public interface SchemaMachine extends Versioned {
         return Optional.empty();
     }
 
+    /** Returns what measures a state on the heap. It is the same object at each call. */
+    default Optional<Measurable> measurable() {
+        return Optional.empty();
+    }
+
     /**
      * Captures the current state, in a time that does not depend on its size, to try whether it would come back from a
      * snapshot.

@@ -190,7 +190,8 @@ public final class Handlers<S> {
     }
 
     /**
-     * Makes the state count towards {@code raft.quota}; see {@link io.balsa.machine.Sized}. Both functions are part of
+     * Declares how the state counts towards {@code raft.quota}; see {@link io.balsa.machine.Sized}. Without this call,
+     * Balsa measures the state from time to time, and tries each command at a full quota. Both functions are part of
      * this version, and must be as deterministic as a handler.
      *
      * @param usedBytes an upper estimate of the state's heap usage. It is called before each command, so it must be

@@ -7,6 +7,7 @@ import io.balsa.machine.DateUse;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.KeptEffects;
+import io.balsa.machine.Measurable;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Versioned;
@@ -62,6 +63,8 @@ public abstract class TypedMachine<S>
     /** The effects of all versions are those of the newest version's object. */
     private final EffectState effects =
             new EffectState(command -> running().tables().watchesSenderOf(command), this::wouldGrow);
+
+    private final Measurable measured = new MeasuredState(() -> running().unsized(this));
 
     private PairTree pairs = new PairTree();
 
@@ -184,6 +187,19 @@ public abstract class TypedMachine<S>
 
     private long stateBytes() {
         return definition.handlers().size().usedBytes().applyAsLong(state);
+    }
+
+    private Optional<MeasuredState.Unsized<?>> unsized(TypedMachine<?> newest) {
+        return definition.handlers().size().isGiven()
+                ? Optional.empty()
+                : Optional.of(new MeasuredState.Unsized<>(
+                        state, definition.states(), (origin, command) -> stateAfter(newest, origin, command)));
+    }
+
+    @InternalApi
+    @Override
+    public final Optional<Measurable> measurable() {
+        return Optional.of(measured);
     }
 
     @Override
@@ -393,7 +409,7 @@ public abstract class TypedMachine<S>
     }
 
     /** Does {@link #bound} with a state that this object does not see. */
-    private BoundHandlers forTrial(TypedMachine<?> newest) {
+    private HandlerTables.Bound<S> forTrial(TypedMachine<?> newest) {
         return new HandlerTables.Bound<>(tables(), getClass(), newest.effects) {
             private S tried = state;
 
@@ -416,6 +432,12 @@ public abstract class TypedMachine<S>
 
     private boolean wouldGrow(Origin origin, byte[] command) {
         return effects.tryCommand(running().forTrial(this), origin, command);
+    }
+
+    private S stateAfter(TypedMachine<?> newest, Origin origin, byte[] command) {
+        HandlerTables.Bound<S> trial = forTrial(newest);
+        newest.effects.tryCommand(trial, origin, command);
+        return trial.state();
     }
 
     /** Returns the object that has the state and the handlers of the running version. */

@@ -23,6 +23,8 @@ import java.util.Optional;
  * refused, because a delete needs them too. So each of the three has a share on top of the limit, in which new ones
  * replace old ones.
  *
+ * <p>From format level 8 on, a typed state on the heap that declares no size counts too, by its {@link StateGauge}.
+ *
  * <p>The {@link Stored} machines have a limit of their own. The key-value store counts towards that one when the log
  * says so, wherever this server has it.
  */
@@ -34,8 +36,12 @@ public final class Quota {
     /** Upper estimate of the heap of a session without replies, in bytes. */
     private static final int SESSION_BYTES = 512;
 
+    /** Up to this share of the limit, a measured state may change its elements, so that a full queue can be drained. */
+    private static final int RESERVE_PERCENT = 110;
+
     private final HostedMachines machines;
     private final UsageReport report = new UsageReport();
+    private final StateGauges gauges;
     private Sized[] onHeap;
     private Stored[] stored;
 
@@ -52,6 +58,7 @@ public final class Quota {
 
     public Quota(HostedMachines machines) {
         this.machines = machines;
+        this.gauges = new StateGauges(machines);
         limitDisk(DiskQuota.NONE);
         for (HostedMachine machine : machines.all()) {
             machine.effects()
@@ -66,17 +73,40 @@ public final class Quota {
         boolean hasQuota = configuration.formatLevel() >= FormatLevel.FOURTH;
         fixedLimit = hasQuota ? decisions.quotaBytes() : 0;
         limit = hasQuota ? decisions.limits().heapBytes() : 0;
+        gauges.enable(configuration.formatLevel() >= FormatLevel.EIGHTH);
         machines.all().forEach(machine -> machine.aware().limitCache(share()));
         limitDisk(new DiskQuota(
                 decisions.limits().diskBytes(), decisions.diskQuota().keyValues()));
     }
 
+    /** Follows a command that was applied or refused at this log time, in ms. */
+    public void afterCommand(long time, byte[] command) {
+        gauges.count(command);
+        measureIfDue(time);
+    }
+
+    /** Must also be called at the beginning of each entry, because timers change a state too. */
+    public void measureIfDue(long time) {
+        if (gauges.isAnyDue(time) || (gauges.bytes() > 0 && isHeapFull())) {
+            gauges.measureDue(time, limit, limit - heapBytes());
+        }
+    }
+
+    /** Returns the gauges, whose readings are part of the replicated state. */
+    public StateGauges gauges() {
+        return gauges;
+    }
+
+    private long heapBytes() {
+        return used(onHeap) + gauges.bytes();
+    }
+
     private boolean isHeapFull() {
-        return limit > 0 && used(onHeap) >= limit;
+        return limit > 0 && heapBytes() >= limit;
     }
 
     private long percentOfHeap() {
-        return limit > 0 ? percent(used(onHeap), limit) : 0;
+        return limit > 0 ? percent(heapBytes(), limit) : 0;
     }
 
     private long percentOfDisk() {
@@ -115,7 +145,7 @@ public final class Quota {
      */
     public Optional<RefusedCommand> refusal(long index, long time, Payload.Command command) {
         if (isHeapFull() && mayGrowOnHeap(new Origin(index, time, command.session()), command.command())) {
-            return Optional.of(new RefusedCommand(Cause.QUOTA, used(onHeap), limit));
+            return Optional.of(new RefusedCommand(Cause.QUOTA, heapBytes(), limit));
         }
         if (isDiskFull() && mayGrowOnDisk(new Origin(index, time, command.session()), command.command())) {
             return Optional.of(new RefusedCommand(Cause.QUOTA, storedBytes(), onDisk.bytes()));
@@ -132,7 +162,8 @@ public final class Quota {
         return machine.get().mayGrow(origin.session(), content)
                 || machines.abilityFor(command, HostedMachine::effects)
                         .filter(effects -> effects.wouldGrow(origin, content))
-                        .isPresent();
+                        .isPresent()
+                || gauges.wouldGrow(origin, command, percentOfHeap() < RESERVE_PERCENT);
     }
 
     private boolean mayGrowOnDisk(Origin origin, byte[] command) {
@@ -144,7 +175,7 @@ public final class Quota {
     public Usage usage(int sessions, Usage.Room room) {
         StoreUsage ofStore =
                 stored.length == 0 ? StoreUsage.NONE : new StoreUsage(storedBytes(), onDisk.bytes(), used(movable));
-        return report.of(used(onHeap), limit, sessions, room, ofStore);
+        return report.of(heapBytes(), limit, sessions, room, ofStore);
     }
 
     private long storedBytes() {

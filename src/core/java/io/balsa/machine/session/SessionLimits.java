@@ -2,6 +2,7 @@ package io.balsa.machine.session;
 
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.quota.Quota;
+import io.balsa.machine.quota.StateGauges;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
@@ -83,21 +84,26 @@ final class SessionLimits {
                 : ofQuota;
     }
 
+    Quota quota() {
+        return quota;
+    }
+
     Usage usage(boolean refusesOpening) {
         Usage.Room room = hasAllHolders() ? Usage.Room.NO_HOLDER : Usage.Room.ENOUGH;
         return quota.usage(table.size(), refusesOpening ? Usage.Room.NO_SESSION : room);
     }
 
     /** The limits that a snapshot has. */
-    record Saved(long maxReplyBytes, int maxSessions) {}
+    record Saved(long maxReplyBytes, int maxSessions, StateGauges.Readings readings) {}
 
     Saved save() {
-        return new Saved(maxReplyBytes, maxSessions);
+        return new Saved(maxReplyBytes, maxSessions, quota.gauges().save());
     }
 
     void restore(Saved saved) {
         maxReplyBytes = saved.maxReplyBytes();
         maxSessions = saved.maxSessions();
+        quota.gauges().restore(saved.readings());
     }
 
     /**

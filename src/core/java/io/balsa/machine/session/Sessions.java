@@ -3,6 +3,7 @@ package io.balsa.machine.session;
 import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.SessionMachine;
+import io.balsa.machine.quota.StateGauges;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
@@ -100,6 +101,7 @@ public final class Sessions {
         if (machine.timed().isPresent() && now >= machine.nextExpiry()) {
             machine.timed().get().expire(origin(0));
         }
+        limits.quota().measureIfDue(now);
     }
 
     /** Returns the log time of the last applied entry, in ms. */
@@ -207,6 +209,7 @@ public final class Sessions {
             throws IOException {
         out.writeLong(now);
         out.writeLong(limits.maxReplyBytes());
+        limits.readings().write(out);
         if (limits.maxSessions() > 0) {
             out.writeInt(-limits.maxSessions()); // the sign tells it from the number of sessions
         }
@@ -238,7 +241,12 @@ public final class Sessions {
         long maxReplyBytes = in.readLong();
         refusesOpening = false;
         int first = in.readInt();
-        limits.restore(new SessionLimits.Saved(maxReplyBytes, Math.max(0, -first)));
+        StateGauges.Readings readings = StateGauges.Readings.NONE;
+        if (first == StateGauges.Readings.MARK) {
+            readings = StateGauges.Readings.read(in);
+            first = in.readInt();
+        }
+        limits.restore(new SessionLimits.Saved(maxReplyBytes, Math.max(0, -first), readings));
         for (int left = first < 0 ? in.readInt() : first; left > 0; left--) {
             long id = in.readLong();
             Session session = Session.read(in);
@@ -340,9 +348,11 @@ public final class Sessions {
             return CommandResult.refused(RefusedCommand.SKIPPED, index);
         }
         Optional<RefusedCommand> refusal = limits.refusal(index, now, command);
-        return refusal.isPresent()
+        CommandResult result = refusal.isPresent()
                 ? CommandResult.refused(refusal.get(), index)
                 : CommandResult.done(index, applied(command));
+        limits.quota().afterCommand(now, command.command());
+        return result;
     }
 
     private byte[] applied(Payload.Command command) {
