@@ -1,8 +1,8 @@
 # The image of a node. In the folder of the unpacked distribution:
 #   docker build -t balsa:1.3.0 -f conf/deploy/Dockerfile .
-#   docker run --rm -p 127.0.0.1:8051:8051 -v balsa:/data balsa:1.3.0
-# This runs a single node with container.conf. To use a configuration of your own, mount the file and name it at the end
-# of the second command. compose.yml has three nodes.
+#   docker run --rm -p 127.0.0.1:8051:8051 -v balsa:/data balsa:1.3.0 deploy/container.conf
+# This runs a single node. To use a configuration of your own, mount the file and name it instead. compose.yml has three
+# nodes. There is no default, with which each replica of a service would be a cluster of its own.
 # State on disk needs libstdc++, which this image has. On Alpine, add the package libstdc++.
 ARG JAVA_IMAGE=eclipse-temurin:17.0.21_9-jre-noble
 
@@ -35,4 +35,3 @@ HEALTHCHECK --start-period=5m --interval=15s --timeout=10s CMD ["java", "-XX:Tie
 
 # node.sh replaces its shell with the JVM, which then receives the signals: SIGTERM stops the node in order.
 ENTRYPOINT ["/opt/balsa/bin/node.sh"]
-CMD ["deploy/container.conf"]

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.balsa.Raft;
 import io.balsa.client.NodeAdmin;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.ShardSettings;
 import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
 import io.balsa.monitor.Health;
@@ -97,7 +98,11 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
                     .map(own -> properties.automatic() ? NodeConfig.of(own, variables) : NodeConfig.of(own))
                     .orElseGet(() -> NodeConfig.of(settings, variables));
             if (development.isEmpty()) {
-                Founders.check(config.settings(), properties.members(), environment);
+                Founders.check(
+                        config.settings(),
+                        properties.members(),
+                        ShardSettings.of(config).isDevelopment(),
+                        environment);
             }
             ApplicationNode node = new ApplicationNode(config, development, machine, application);
             development.ifPresent(DevelopmentCluster::announce);

@@ -2,8 +2,8 @@ package io.balsa.spring;
 
 import com.typesafe.config.ConfigObject;
 import io.balsa.config.Settings;
+import io.balsa.guard.GroupFolder;
 import io.balsa.model.PeerAddress;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,10 +33,13 @@ final class Founders {
      * Does nothing once the log has the members.
      *
      * @param parts in Spring's order of priority
-     * @throws StartFailure when one source seems meant to replace the members of others
+     * @param isDevelopment {@code raft.development}
+     * @throws StartFailure when one source seems meant to replace the members of others, or each instance on a platform
+     *     would be a cluster of its own
      */
-    static void check(Settings settings, List<Part> parts, Environment environment) {
-        if (Files.isDirectory(settings.dataDir()) || settings.membership().join()) {
+    static void check(Settings settings, List<Part> parts, boolean isDevelopment, Environment environment) {
+        if (GroupFolder.of(settings, settings.group()).hasData()
+                || settings.membership().join()) {
             return;
         }
         if (IntStream.range(0, parts.size())
@@ -52,12 +55,13 @@ final class Founders {
                             + " members:\n{}",
                     describe(parts));
         }
-        if (isAlone(settings)) {
-            Platform.of(environment)
-                    .ifPresent(platform -> LOG.warn(
-                            "Balsa bootstraps a cluster of one at a loopback address, on {}. Each instance with these"
-                                    + " settings is a cluster of its own, and gets every lock",
-                            platform));
+        if (isAlone(settings) && !isDevelopment) {
+            Platform.of(environment).ifPresent(platform -> {
+                throw new StartFailure("The application would bootstrap a cluster of one at a loopback address, on "
+                        + platform + ". Each instance with these settings would be a cluster of its own, and get every"
+                        + " lock.\n\nName the members in balsa.peers or balsa.discovery. If there is never more than"
+                        + " one instance, or this is a test, set balsa.development=on.");
+            });
         }
     }
 

@@ -18,8 +18,8 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Finds signs that an application without a cluster was meant to have one. A development node would give such an
- * application every lock, so the starter does not choose one for it.
+ * Decides whether an application that names no cluster and no mode may run a development node, which gives it every
+ * lock. Only a test may, and only without signs that it was meant to have a cluster.
  */
 final class SignsOfACluster {
     private static final List<String> SETTINGS =
@@ -35,15 +35,19 @@ final class SignsOfACluster {
     private static final List<String> VARIABLES = List.of(
             OF_COMMAND_LINE, ENDPOINTS, "CLUSTER_ID", "NODE_ID", "DATA_DIR", "DISCOVERY_ADDRESS", "DISCOVERY_COUNT");
 
+    /** The packages of the frameworks that start an application for a test. */
+    private static final List<String> OF_TESTS =
+            List.of("org.springframework.test.", "org.springframework.boot.test.", "org.junit.", "org.testng.");
+
     private SignsOfACluster() {}
 
-    /** @throws StartFailure naming all signs */
+    /** @throws StartFailure naming all signs, of which being started outside a test is one */
     static void requireNone(
             BalsaProperties properties, ConfigurableEnvironment environment, ListableBeanFactory beans) {
         List<String> signs = new ArrayList<>(properties.describe(SETTINGS));
-        Platform.of(environment)
-                .ifPresent(
-                        platform -> signs.add("it runs on " + platform + ", where each instance would get every lock"));
+        if (!isStartedByTest()) {
+            signs.add("it is not started by a test, and each instance with a node of its own would get every lock");
+        }
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (source instanceof EnumerablePropertySource<?> named) {
                 signs.addAll(unread(named));
@@ -53,12 +57,18 @@ final class SignsOfACluster {
                 .forEach(name -> signs.add("the bean " + name + " is a BalsaClient, but was defined too late"
                         + " to replace the node. Order its auto-configuration before BalsaAutoConfiguration"));
         if (!signs.isEmpty()) {
-            throw new StartFailure("The application names no cluster, but seems to be meant for one:\n\n"
+            throw new StartFailure("The application names no cluster, and may need one:\n\n"
                     + String.join("\n", signs)
                     + "\n\nSet balsa.client.endpoints for a client, or balsa.cluster-id with balsa.peers or"
                     + " balsa.discovery for a member. For a single node whose locks exclude no other process, set"
                     + " balsa.mode=development.");
         }
+    }
+
+    /** Asks the stack, because a test library may be on the class path in production too. */
+    private static boolean isStartedByTest() {
+        return StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                .anyMatch(name -> OF_TESTS.stream().anyMatch(name::startsWith)));
     }
 
     /** Any name that had been read with a value would have chosen another mode. */

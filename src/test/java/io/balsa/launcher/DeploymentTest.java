@@ -57,7 +57,7 @@ final class DeploymentTest {
 
         assertThat(recipe)
                 .containsPattern("(?m)^ARG JAVA_IMAGE=eclipse-temurin:17\\.[0-9.]+_\\d+-jre-[a-z]+$")
-                .contains("CMD [\"deploy/container.conf\"]")
+                .doesNotContainPattern("(?m)^CMD ")
                 .containsPattern("(?m)^USER [1-9]\\d*:[1-9]\\d*$")
                 .contains("-o 10001 -g 10001 /data", "USER 10001:10001");
         NodeConfig config = NodeConfig.load(FOLDER.resolve("container.conf"));

@@ -54,7 +54,11 @@ public final class Apps {
     /** Returns the properties of the only node of a cluster that keeps its data. */
     public static String[] onlyNode(Path data) {
         return new String[] {
-            "balsa.cluster-id=test", "balsa.node-id=a", "balsa.peers.a=" + address(), "balsa.data-dir=" + data
+            "balsa.cluster-id=test",
+            "balsa.node-id=a",
+            "balsa.peers.a=" + address(),
+            "balsa.data-dir=" + data,
+            "balsa.development=on"
         };
     }
 

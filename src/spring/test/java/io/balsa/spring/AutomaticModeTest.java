@@ -10,6 +10,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.MachineClient;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,23 +102,27 @@ final class AutomaticModeTest {
         assertReport(withVariables(Map.of(name, value)), problem, WAY_OUT);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "DYNO, web.1, HEROKU",
-        "VCAP_APPLICATION, {}, CLOUD_FOUNDRY",
-        "NOMAD_ALLOC_ID, 1, NOMAD",
-        "AWS_EXECUTION_ENV, AWS_ECS_FARGATE, AWS_",
-        "K_SERVICE, shop, K_SERVICE",
-        "SPRING_MAIN_CLOUD_PLATFORM, kubernetes, KUBERNETES"
-    })
-    void aCloudPlatformStartsNoDevelopmentNode(String name, String value, String platform) {
-        assertReport(withVariables(Map.of(name, value)), platform, WAY_OUT);
+    @Test
+    void outsideATestADevelopmentNodeMustBeAskedFor() {
+        assertThatThrownBy(() -> startOutsideTheTest("balsa.mode=auto"))
+                .rootCause()
+                .isInstanceOf(StartFailure.class)
+                .hasMessageContainingAll("not started by a test", "balsa.peers", "balsa.client.endpoints", WAY_OUT);
+
+        startOutsideTheTest(WAY_OUT);
+    }
+
+    /** Uses a thread that has no test framework on its stack. */
+    private static void startOutsideTheTest(String property) {
+        CompletableFuture.runAsync(
+                        () -> Apps.application().properties(property).run().close(), task -> new Thread(task).start())
+                .orTimeout(Apps.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     @Test
-    void aPodStartsNoDevelopmentNodeEvenIfBootIsToldToIgnoreItsPlatform() {
-        assertReport(withVariables(POD), "KUBERNETES", WAY_OUT);
-        assertReport(withVariables(POD).withPropertyValues("spring.main.cloud-platform=none"), "KUBERNETES", WAY_OUT);
+    void aTestInAPodGetsADevelopmentNode() {
+        withVariables(POD).run(context -> assertThat(context).hasSingleBean(Raft.class));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -63,7 +64,7 @@ final class FoundersTest {
     }
 
     private void check() {
-        Founders.check(settings(), BalsaProperties.of(environment).members(), environment);
+        Founders.check(settings(), BalsaProperties.of(environment).members(), false, environment);
     }
 
     @ParameterizedTest
@@ -106,7 +107,7 @@ final class FoundersTest {
         source("prod.yml", "a b c");
         environment.setProperty("balsa.join", join);
         if (hasData) {
-            Files.createDirectories(settings().dataDir());
+            Files.createFile(Files.createDirectories(settings().dataDir()).resolve("identity.json"));
         }
 
         check();
@@ -114,16 +115,34 @@ final class FoundersTest {
         assertThat(output).doesNotContain("merged");
     }
 
-    @Test
-    void theOnlyMemberAtALoopbackAddressGetsAWarningOnAPlatform(CapturedOutput output) throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        "DYNO, web.1, HEROKU",
+        "VCAP_APPLICATION, {}, CLOUD_FOUNDRY",
+        "NOMAD_ALLOC_ID, 1, NOMAD",
+        "AWS_EXECUTION_ENV, AWS_ECS_FARGATE, AWS_",
+        "K_SERVICE, shop, K_SERVICE",
+        "spring.main.cloud-platform, kubernetes, KUBERNETES"
+    })
+    void theOnlyMemberAtALoopbackAddressMustBeAskedForOnAPlatform(String name, String value, String platform)
+            throws IOException {
         source("application.yml", "a");
         check();
-        assertThat(output).doesNotContain("cluster of one");
 
-        environment.setProperty("spring.main.cloud-platform", "kubernetes");
-        check();
+        environment.setProperty(name, value);
 
-        assertThat(output).contains("cluster of one", "KUBERNETES");
+        assertThatThrownBy(this::check).hasMessageContainingAll("cluster of one", platform, "balsa.development=on");
+        Founders.check(settings(), List.of(), true, environment);
+    }
+
+    @Test
+    void aPodIsOnAPlatformEvenIfBootIsToldToIgnoreIt() throws IOException {
+        source("application.yml", "a");
+        environment.setProperty("spring.main.cloud-platform", "none");
+        Map<String, Object> pod = Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", "1");
+        environment.getPropertySources().addFirst(new SystemEnvironmentPropertySource("systemEnvironment", pod));
+
+        assertThatThrownBy(this::check).hasMessageContaining("KUBERNETES");
     }
 
     @Test

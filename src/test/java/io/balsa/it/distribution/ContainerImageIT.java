@@ -121,7 +121,7 @@ final class ContainerImageIT {
     private void start() throws IOException {
         List<String> line = new ArrayList<>();
         line.addAll(List.of(command(instructions("ENTRYPOINT").get(0))));
-        line.addAll(List.of(command(instructions("CMD").get(0))));
+        line.add("deploy/container.conf");
         ProcessBuilder builder = Shell.builder(line.toArray(String[]::new))
                 .directory(root.toFile())
                 .redirectErrorStream(true)
