@@ -20,7 +20,7 @@ public final class LogGapException extends RuntimeException {
                 firstAvailable,
                 "a snapshot has replaced the entries " + firstMissing + " to " + (firstAvailable - 1)
                         + ": query the present state, and go on after the index of that answer."
-                        + " A larger raft.snapshot.retain-size and retain-entries keep more entries");
+                        + " A larger raft.snapshot.retain-size keeps more entries");
     }
 
     @InternalApi

@@ -10,11 +10,15 @@ import java.util.Optional;
 /**
  * Derives the settings of each group from those of its node. Buffers are divided as if the node had all shards, so they
  * stay right when it gets more. The limits of the log on disk follow {@link Sharding#shareOfShard}. Quotas stay whole,
- * because the groups share them. No part is smaller than a server needs, so with many shards the sum exceeds the node's
- * limit.
+ * because the groups share them. No buffer is smaller than a server needs, so with many shards their sum exceeds the
+ * node's limit.
  */
 final class GroupSettings {
     private static final long MIB = 1 << 20;
+
+    /** Each shard needs a few segments, so one segment of each of a node's shards takes at most this much. */
+    private static final long SEGMENTS_OF_ALL = 128 * MIB;
+
     private static final long SMALLEST_ENGINE = 16 * MIB;
 
     private final Settings node;
@@ -120,7 +124,7 @@ final class GroupSettings {
                 all.chunkBytes(),
                 all.maxInFlight(),
                 all.retry(),
-                partOfDisk(all.writeRate()));
+                partOfDisk(all.writeRate(), MIB));
     }
 
     private Settings.Store part(Settings.Store all) {
@@ -140,7 +144,11 @@ final class GroupSettings {
     }
 
     private long partOfDisk(long whole) {
-        return Math.min(whole, Math.max(MIB, (long) (whole * share)));
+        return partOfDisk(whole, Math.min(MIB, (long) (SEGMENTS_OF_ALL * share)));
+    }
+
+    private long partOfDisk(long whole, long least) {
+        return Math.min(whole, Math.max(least, (long) (whole * share)));
     }
 
     /** Returns a part that has room for the largest command beside others. */

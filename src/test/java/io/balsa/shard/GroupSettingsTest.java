@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GroupSettingsTest {
     private static final long MIB = 1 << 20;
@@ -49,6 +51,26 @@ final class GroupSettingsTest {
         assertThat(GroupSettings.ofMain(node).store().memoryBytes()).isEqualTo(100 * MIB);
         assertThat(shard(node, 1, 6).store().memoryBytes()).isEqualTo(50 * MIB);
         assertThat(shard(node, 2, 6).store().memoryBytes()).isEqualTo(25 * MIB);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "1, 64", "1, 256", "16, 16", "256, 1"})
+    void theLogsOfAllGroupsFitIntoTheGibibyteThatTheManualPlans(int sets, int shardsOfSet) {
+        Settings node = node("");
+
+        long all = largestLog(GroupSettings.ofMain(node))
+                + largestLog(shard(node, sets, shardsOfSet)) * sets * shardsOfSet;
+
+        assertThat(all + node.storage().segmentBytes()).as("with the redo log").isLessThan(1024 * MIB);
+    }
+
+    /** With commands of 100 kB. Beside the entries there are a spare segment and two that are not full. */
+    private static long largestLog(Settings group) {
+        Settings.Snapshots limits = group.snapshots();
+        return limits.maxLogBytes()
+                + Math.max(limits.retainBytes(), limits.retainEntries() * 100_000)
+                + group.storage().reuseBytes()
+                + 3L * group.storage().segmentBytes();
     }
 
     @Test
