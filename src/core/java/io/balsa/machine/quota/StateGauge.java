@@ -8,9 +8,7 @@ import io.balsa.machine.Measurable;
  * left. Replicas refuse commands by these rules, so they must not change.
  */
 final class StateGauge {
-    /** The next measurement is due after a command for so many values, but not before a few commands. */
-    private static final long VALUES_PER_COMMAND = 2;
-
+    /** The next measurement is due after one command for each value, but not before a few commands. */
     private static final long FEWEST_COMMANDS = 8;
 
     /** Between two measurements, the state is expected to grow by half the room, or by this part of the limit. */
@@ -102,7 +100,7 @@ final class StateGauge {
         Measurable.Size size = state.size();
         long growth = size.bytes() - last.bytes();
         long step = limit == 0 ? Long.MAX_VALUE : Math.max((room - growth) / 2, limit / PARTS_OF_LIMIT);
-        long byCost = Math.max(FEWEST_COMMANDS, size.values() / VALUES_PER_COMMAND);
+        long byCost = Math.max(FEWEST_COMMANDS, size.values());
         long byGrowth = step / Math.max(1, growth / Math.max(1, commands));
         last = new Reading(
                 size.bytes(),
