@@ -92,13 +92,17 @@ printf 'saved and checked %s\n' "$folder/$name"
 # An old backup first loses its name, because that of a cluster with shards is a folder, which is deleted file by file.
 while [ "$(wc -l <"$list")" -gt "$keep" ]; do
     { read -r old && read -r next; } <"$list"
-    if "$client" backup compare "$folder/$old" "$folder/$next" >/dev/null; then
-        mv "$folder/$old" "$draft/$old"
-        rm -r "${draft:?}/$old"
-        printf 'deleted %s\n' "$folder/$old"
-    else
-        printf 'kept %s until you delete it\n' "$folder/$old"
-    fi
+    verdict=0
+    "$client" backup compare "$folder/$old" "$folder/$next" >/dev/null || verdict=$?
+    case $verdict in
+        0)
+            mv "$folder/$old" "$draft/$old"
+            rm -r "${draft:?}/$old"
+            printf 'deleted %s\n' "$folder/$old"
+            ;;
+        1 | 5) printf 'kept %s until you delete it\n' "$folder/$old" ;; # not continued, or one of the two is damaged
+        *) exit "$verdict" ;;
+    esac
     sed 1d "$list" >"$draft/list"
     sync "$draft/list"
     mv "$draft/list" "$list"

@@ -7,7 +7,13 @@ find "$PREFIX"-????????T??????Z.backup.draft -prune -mmin +360 -exec rm -rf {} +
 /opt/balsa/bin/client.sh --timeout 60s backup save "$PREFIX-`date -u +%Y%m%dT%H%M%SZ`.backup"
 set -- "$PREFIX"-????????T??????Z.backup
 while [ $# -gt {{ int .Values.backup.keep }} ]; do
-  if /opt/balsa/bin/client.sh backup compare "$1" "$2"; then rm -rfv "$1"; else mv -v "$1" "${1%.backup}.kept.backup"; fi
+  verdict=0
+  /opt/balsa/bin/client.sh backup compare "$1" "$2" || verdict=$?
+  case $verdict in
+    0) rm -rfv "$1" ;;
+    1 | 5) mv -v "$1" "${1%.backup}.kept.backup" ;;
+    *) echo "the old backups could not be compared, so the next run deletes them" >&2; break ;;
+  esac
   shift
 done
 {{- end }}

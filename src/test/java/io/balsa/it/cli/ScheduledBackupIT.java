@@ -34,7 +34,7 @@ final class ScheduledBackupIT {
             #!/bin/sh
             [ "$2" != save ] || echo saved >"$3"
             [ "$2" != "${FAILS:-}" ] || exit 5
-            [ "$2:${3##*/}" != "compare:${NOT_CONTINUED:-}" ] || exit 1
+            [ "$2:${3##*/}" != "compare:${NOT_CONTINUED:-}" ] || exit "${VERDICT:-1}"
             [ -z "${ONCE:-}" ] || [ -e "$0.failed" ] || { touch "$0.failed"; exit "$ONCE"; }
             """;
 
@@ -109,6 +109,16 @@ final class ScheduledBackupIT {
 
         assertThat(saved()).hasSize(2).contains(OLD.get(1));
         assertThat(Files.readAllLines(backups.resolve("shop.list"))).hasSize(1).doesNotContain(OLD.get(1));
+    }
+
+    @Test
+    void aComparisonWithoutAVerdictFailsTheRunAndLeavesTheBackupInTheList() throws Exception {
+        assertThat(run(Map.of("NOT_CONTINUED", OLD.get(0), "VERDICT", "137"), "1")
+                        .code())
+                .isEqualTo(137);
+
+        assertThat(saved()).containsAll(OLD);
+        assertThat(Files.readAllLines(backups.resolve("shop.list"))).containsAll(OLD);
     }
 
     @ParameterizedTest
