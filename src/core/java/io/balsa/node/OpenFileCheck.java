@@ -44,7 +44,10 @@ record OpenFileCheck(NodeConfig config) {
         }
     }
 
-    /** Counts the replicas that are here, and those that an even placement on {@code raft.peers} would add. */
+    /**
+     * Counts the replicas that are here, or else those of an even placement on {@code raft.peers}. That setting need
+     * not list all members of a cluster that has grown.
+     */
     private int keptBy(ShardSet set) {
         Settings node = config.settings();
         List<GroupFolder> stored = set.groups().stream()
@@ -52,9 +55,9 @@ record OpenFileCheck(NodeConfig config) {
                 .filter(GroupFolder::hasData)
                 .toList();
         int members = Math.max(set.replicas(), node.bootstrap().members().size());
-        int expected = (set.count() * set.replicas() + members - 1) / members;
-        return stored.stream().mapToInt(OpenFileCheck::keptBy).sum()
-                + Math.max(0, expected - stored.size()) * OpenFiles.OF_SMALL_GROUP;
+        boolean isToCome = stored.isEmpty() && !node.membership().join();
+        int expected = isToCome ? (set.count() * set.replicas() + members - 1) / members : 0;
+        return stored.stream().mapToInt(OpenFileCheck::keptBy).sum() + expected * OpenFiles.OF_SMALL_GROUP;
     }
 
     private static int keptBy(GroupFolder folder) {

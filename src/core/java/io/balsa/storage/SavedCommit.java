@@ -28,7 +28,9 @@ record SavedCommit(EntryId entry, boolean mayBeReplaced) {
     /** Describes the loss, if a log with these terms lacks the entry. */
     Optional<String> lossIn(TermRanges log) {
         boolean differs = !mayBeReplaced && log.covers(entry.index()) && log.termAt(entry.index()) != entry.term();
-        return log.last().index() < entry.index() || differs
+        boolean wasReplaced = mayBeReplaced && log.last().term() > entry.term(); // no lost tail ends in a later term
+        boolean isShorter = !wasReplaced && log.last().index() < entry.index();
+        return isShorter || differs
                 ? Optional.of("the log ends at " + log.last() + " and lacks entry " + entry + ", which the file "
                         + HistoryStore.FILE + " records as synced and committed")
                 : Optional.empty();

@@ -32,6 +32,14 @@ final class OpenFileCheckTest {
     }
 
     @Test
+    void aClusterThatHasGrownBeyondItsFirstMembersIsNotTakenForASmallOne() throws IOException {
+        assertThatCode(() -> check(3, "shards.s.count = 200, join = on")).doesNotThrowAnyException();
+
+        Files.createFile(Files.createDirectories(top.resolve("n1/s-1")).resolve("identity.json"));
+        assertThatCode(() -> check(3, "shards.s.count = 200")).doesNotThrowAnyException();
+    }
+
+    @Test
     void eachSegmentCounts() throws IOException {
         check(3, "shards.s.count = 2");
         Path log = Files.createDirectories(top.resolve("n1/s-1/log"));
@@ -40,7 +48,7 @@ final class OpenFileCheckTest {
             Files.createFile(log.resolve(String.format(Locale.ROOT, "%020d.log", segment)));
         }
 
-        assertThatThrownBy(() -> check(3, "shards.s.count = 2")).hasMessageContaining("about 1078 open files");
+        assertThatThrownBy(() -> check(3, "shards.s.count = 2")).hasMessageContaining("about 1070 open files");
     }
 
     private void check(int nodes, String settings) throws IOException {

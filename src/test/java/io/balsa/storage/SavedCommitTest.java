@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.TermRanges;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.fixture.TailDamage;
 import io.balsa.storage.offline.FolderCheck;
@@ -118,6 +119,16 @@ final class SavedCommitTest {
         Storage recovered = TestFolder.open(disk);
         assertThat(recovered.log().last().index()).isEqualTo(11);
         assertThat(recovered.historyStore().current().committed()).isEqualTo(new EntryId(10, 1));
+    }
+
+    @Test
+    void aShorterLogThatAnOldVersionHasTakenFromALaterLeaderIsNoLoss() {
+        TermRanges later = new TermRanges(new EntryId(15, 2));
+
+        assertThat(new SavedCommit(COMMITTED, true).lossIn(later)).isEmpty();
+        assertThat(new SavedCommit(COMMITTED, false).lossIn(later)).isPresent();
+        assertThat(new SavedCommit(COMMITTED, true).lossIn(new TermRanges(new EntryId(15, 1))))
+                .isPresent();
     }
 
     private void assertRefused(String... words) {
