@@ -44,13 +44,19 @@ final class BookmarkChecks {
         this.onDue = onDue;
     }
 
-    /** Events of unwanted kinds count too, because the cluster keeps them behind a wanted one. */
+    /**
+     * Events of unwanted kinds count too, because the cluster keeps them behind a wanted one. So do events that come
+     * again: if they fill the quota, no new event can cause the check that frees them.
+     */
     synchronized void onRead(int size) {
         bytes += size + EVENT_BYTES;
+        if (bytes >= BYTES) {
+            repeatIfBehind();
+        }
         hurryIfLarge();
     }
 
-    /** An event that a check has caused to be delivered again schedules no further check. */
+    /** An event that a check has caused to be delivered again schedules no further check by itself. */
     synchronized void onHandled(Bookmarks upTo) {
         if (handled.areBehind(upTo)) {
             handled = upTo.atLeast(handled);

@@ -68,7 +68,8 @@ public final class EventReader implements AutoCloseable {
      * @param stored discards what the handler has not committed, such as an open transaction or a batch, and returns
      *     the stored bookmark; null or "0" before the first. <b>Delivery resumes at its result after every call.</b> It
      *     is called when this instance becomes active, after each failure, and to confirm new events: 20 seconds after
-     *     the first, or after 512 KiB of them. It never runs beside the handler, and may block and throw
+     *     the first, or after 512 KiB of them. Both limits double while the bookmark stays, the time up to ten minutes.
+     *     It never runs beside the handler, and may block and throw
      */
     public static <E> EventReader start(
             TypedClient machine, String reader, Class<E> type, Callable<String> stored, Handler<E> handler) {

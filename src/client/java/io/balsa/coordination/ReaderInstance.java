@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -218,16 +219,17 @@ public final class ReaderInstance<E> {
 
     private void checkInBackground() {
         Bookmarks handled = confirmed;
-        Future<?> unused = CompletableFuture.completedFuture(closed)
-                .thenCompose(isClosed -> isClosed ? CompletableFuture.completedFuture(NOTHING) : start.get())
-                .whenComplete((stored, failure) -> {
-                    if (failure != null) {
-                        failures.warn("cannot read its bookmark, so its events are kept", String.valueOf(failure));
-                    }
-                    if (!closed) {
-                        onChecked(failure == null ? stored.within(handled) : NOTHING);
-                    }
-                });
+        CompletableFuture<Bookmarks> fetch = CompletableFuture.completedFuture(closed)
+                .thenCompose(isClosed -> isClosed ? CompletableFuture.completedFuture(NOTHING) : start.get());
+        timers.unlessDone(fetch, SLOW, () -> fetch.completeExceptionally(new TimeoutException("it has not answered")));
+        Future<?> unused = fetch.whenComplete((stored, failure) -> {
+            if (failure != null) {
+                failures.warn("cannot read its bookmark, so its events are kept", String.valueOf(failure));
+            }
+            if (!closed) {
+                onChecked(failure == null ? stored.within(handled) : NOTHING);
+            }
+        });
     }
 
     private void onChecked(Bookmarks covered) {

@@ -58,6 +58,17 @@ final class BookmarkChecksTest {
     }
 
     @Test
+    void unlessTheyAreSoManyThatTheyMayBlockTheWriters() {
+        checks.onResumed(at("0"));
+        checks.onHandled(at("2"));
+        checks.onChecked(at("0"));
+
+        checks.onRead(BookmarkChecks.BYTES);
+
+        assertThat(isDueWithin(2 * INTERVAL)).isTrue();
+    }
+
+    @Test
     void aCheckWithoutProgressDoublesBothLimits() {
         checks.onResumed(at("0"));
         checks.onHandled(at("1"));
