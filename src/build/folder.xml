@@ -41,6 +41,7 @@
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory/>
       <includes>
+        <include>CHANGELOG.md</include>
         <include>LICENSE</include>
       </includes>
       <fileMode>0644</fileMode>
