@@ -78,12 +78,17 @@ final class MachineEvidence {
         return names;
     }
 
-    /** Returns whether the main state machine was the key-value store; empty if nothing shows that. */
-    Optional<Boolean> ranKeyValues() {
+    /**
+     * Returns whether the main state machine was the key-value store; empty if nothing shows that.
+     *
+     * @param mayHaveSimilarCommands whether commands that the key-value store can read may also be another one's
+     */
+    Optional<Boolean> ranKeyValues(boolean mayHaveSimilarCommands) {
         List<byte[]> samples = commands.getOrDefault(Digests.MAIN, List.of());
         long valid = samples.stream().filter(MachineEvidence::isKeyValueCommand).count();
-        return MachineCodes.isOfKeyValues(sections)
-                .or(() -> 2 * valid == samples.size() ? Optional.empty() : Optional.of(2 * valid > samples.size()));
+        boolean areMostValid = 2 * valid > samples.size();
+        boolean isUnclear = 2 * valid == samples.size() || (areMostValid && mayHaveSimilarCommands);
+        return MachineCodes.isOfKeyValues(sections).or(() -> isUnclear ? Optional.empty() : Optional.of(areMostValid));
     }
 
     private static boolean isKeyValueCommand(byte[] command) {

@@ -11,6 +11,7 @@ import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.ReplicaFiles;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -107,8 +108,10 @@ public final class MachineRecord {
         if (hasSchemasOf(Digests.MAIN)) {
             return TYPED;
         }
+        boolean isByteLevelProgram =
+                setting.isEmpty() && machine(Digests.MAIN).withSchemas().isEmpty();
         return ranKeyValues
-                .or(() -> evidence().flatMap(MachineEvidence::ranKeyValues))
+                .or(() -> evidence().flatMap(found -> found.ranKeyValues(isByteLevelProgram)))
                 .map(keyValues -> keyValues ? KEY_VALUES : UNNAMED)
                 .orElse(wanted.get(Digests.MAIN));
     }
@@ -128,8 +131,7 @@ public final class MachineRecord {
 
     private boolean mayReplace(String name, SortedMap<String, String> recorded) {
         String before = recorded.get(name);
-        Optional<SchemaMachine> typed =
-                machines.named(name.equals(Digests.MAIN) ? "" : name).flatMap(HostedMachine::withSchemas);
+        Optional<SchemaMachine> typed = machine(name).withSchemas();
         if (before.equals(KEY_VALUES) || wanted.get(name).equals(KEY_VALUES)) {
             return false;
         } else if (hasSchemasOf(name)) {
@@ -143,7 +145,18 @@ public final class MachineRecord {
 
     private boolean runsUnderNewName(String type, SortedMap<String, String> recorded) {
         return wanted.entrySet().stream()
-                .anyMatch(now -> now.getValue().equals(type) && !type.equals(recorded.get(now.getKey())));
+                .anyMatch(now -> now.getValue().equals(type)
+                        && !type.equals(recorded.get(now.getKey()))
+                        && !isNumbered(machine(now.getKey()).code().getClass()));
+    }
+
+    /** The name of such a class may belong to another one after the next build or start. */
+    private static boolean isNumbered(Class<?> type) {
+        return type.isAnonymousClass() || type.isLocalClass() || type.isHidden() || Proxy.isProxyClass(type);
+    }
+
+    private HostedMachine machine(String name) {
+        return machines.named(name.equals(Digests.MAIN) ? "" : name).orElseThrow();
     }
 
     private boolean hasSchemasOf(String name) {

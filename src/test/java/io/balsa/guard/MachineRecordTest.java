@@ -30,6 +30,8 @@ import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +48,24 @@ final class MachineRecordTest {
     private static final byte[] PUT = new KvCommand.Put(COUNT, COUNT).encode();
 
     private Settings node;
+
+    interface Stateless extends StateMachine {
+        @Override
+        default byte[] apply(long index, byte[] command) {
+            return command;
+        }
+
+        @Override
+        default byte[] query(byte[] query) {
+            return query;
+        }
+
+        @Override
+        default void snapshot(OutputStream out) {}
+
+        @Override
+        default void restore(InputStream in) {}
+    }
 
     @BeforeEach
     void configure(@TempDir Path folder) {
@@ -90,10 +110,25 @@ final class MachineRecordTest {
 
         assertRefused(NamedMachines.of(new CountingMachine()).with("jobs", counter), "as its main machine");
         run(withJobs(new CountingMachine()));
-        run(withJobs((StateMachine) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {StateMachine.class},
-                (proxy, method, arguments) -> method.invoke(counter, arguments))));
+        run(withJobs(proxy(StateMachine.class)));
+    }
+
+    @Test
+    void anonymousClassesAndProxiesMayGetEachOthersNumbers() throws IOException {
+        StateMachine anonymous = new Stateless() {};
+        StateMachine proxy = proxy(StateMachine.class);
+        run(NamedMachines.of(anonymous).with("jobs", new Stateless() {}), COUNT);
+
+        run(NamedMachines.of(proxy).with("jobs", anonymous));
+        run(NamedMachines.of(proxy(Stateless.class)).with("jobs", proxy));
+    }
+
+    private static StateMachine proxy(Class<? extends StateMachine> type) {
+        Counter counter = new Counter();
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> method.invoke(counter, arguments)));
     }
 
     @Test
@@ -125,13 +160,22 @@ final class MachineRecordTest {
     @Test
     void aMisspeltNameAndAnInvalidCommandDoNotLockTheKeyValueStoreOut() throws IOException {
         append("main", PUT, PUT, COUNT, MachineAddress.put("jbos", COUNT));
-        assertRefused(new Counter(), "has run the key-value store");
+        assertRefused(new Bank(), "has run the key-value store");
         assertRefused(new KeyValueMachine(), "jbos", "create the empty file " + file(ReplicaFiles.OTHER_MACHINES));
 
         Files.createFile(file(ReplicaFiles.OTHER_MACHINES));
 
         run(new KeyValueMachine(), MachineAddress.put("other", COUNT));
         run(new KeyValueMachine());
+    }
+
+    @Test
+    void aByteLevelProgramMayHaveCommandsThatTheKeyValueStoreCouldRead() throws IOException {
+        append("main", new byte[] {1, 2, 7}, new byte[] {1, 5, 7}, PUT);
+
+        run(new Counter());
+
+        assertRefused(new KeyValueMachine(), "has run " + Counter.class.getName());
     }
 
     @Test
