@@ -9,21 +9,19 @@ import java.util.function.Supplier;
 
 /** The state of a {@link TypedMachine} as the quota sees it, if the running version has not called {@code sized}. */
 final class MeasuredState implements Measurable {
-    /**
-     * A state with more outer elements is judged by their number if possible, because measuring it for each command
-     * would be slow. Replicas decide by this number, so it must not change.
-     */
-    private static final long MANY_ELEMENTS = 10_000;
-
     private final Supplier<Optional<Unsized<?>>> current;
 
     /** The state that was measured last. */
     private WeakReference<Object> known = new WeakReference<>(null);
 
+    /** A new version may have the same state with another codec. */
+    private Codec<?> knownCodec;
+
     private StateSize knownSize;
 
-    /** @param trial returns the state that a command would leave */
-    record Unsized<S>(S state, Codec<S> codec, BiFunction<Origin, byte[], S> trial) {}
+    /** @param trial returns the state that a command would persist */
+    record Unsized<S>(
+            S state, Codec<S> codec, RequestTable<S> requests, BiFunction<Origin, byte[], Optional<S>> trial) {}
 
     MeasuredState(Supplier<Optional<Unsized<?>>> current) {
         this.current = current;
@@ -38,9 +36,10 @@ final class MeasuredState implements Measurable {
     }
 
     private <S> StateSize sizeOf(Unsized<S> now) {
-        if (known.get() != now.state()) {
+        if (known.get() != now.state() || !now.codec().equals(knownCodec)) {
             knownSize = StateSize.of(now.state(), now.codec());
             known = new WeakReference<>(now.state());
+            knownCodec = now.codec();
         }
         return knownSize;
     }
@@ -53,21 +52,16 @@ final class MeasuredState implements Measurable {
     }
 
     @Override
-    public boolean wouldGrow(Origin origin, byte[] command, boolean mayChange) {
-        return current.get()
-                .filter(now -> grows(now, origin, command, mayChange))
-                .isPresent();
+    public Optional<Trial> tryCommand(Origin origin, byte[] command) {
+        return current.get().flatMap(now -> trial(now, origin, command));
     }
 
-    private <S> boolean grows(Unsized<S> now, Origin origin, byte[] command, boolean mayChange) {
-        S next = now.trial().apply(origin, command);
-        long outer = StateSize.outerElements(now.state(), now.codec());
-        long added = StateSize.outerElements(next, now.codec()) - outer;
-        if (next == now.state() || (outer > MANY_ELEMENTS && (added != 0 || mayChange))) {
-            return added > 0;
-        }
-        StateSize before = sizeOf(now);
-        StateSize after = StateSize.of(next, now.codec());
-        return after.bytes() > before.bytes() && (!mayChange || after.elements() > before.elements());
+    private <S> Optional<Trial> trial(Unsized<S> now, Origin origin, byte[] command) {
+        return now.trial()
+                .apply(origin, command)
+                .map(next -> new Trial(
+                        now.requests().typeOf(command).map(Class::getSimpleName).orElse(""),
+                        StateSize.outerElements(next, now.codec()) - StateSize.outerElements(now.state(), now.codec()),
+                        () -> sizeOf(now).growthTo(StateSize.of(next, now.codec()))));
     }
 }

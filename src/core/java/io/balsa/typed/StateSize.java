@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.machine.Measurable.Growth;
 import io.balsa.machine.Sized;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,6 +33,9 @@ final class StateSize {
     private static final int ENTRY = 48;
     private static final int HEAP_PER_WRITTEN_BYTE = 4;
 
+    /** Custom codecs hide the elements, so a command that adds more written bytes is assumed to add one. */
+    private static final int WRITTEN_IN_PLACE = 256;
+
     /** Values that are nested more deeply do not count, so that the stack suffices. */
     private static final int DEEPEST = 500;
 
@@ -44,7 +48,11 @@ final class StateSize {
 
     private long bytes;
     private long values;
+
+    /** The number of elements in all collections that were visited. */
     private long elements;
+
+    private final boolean hasCustomCodec;
     private boolean hasOpaqueValue;
 
     private enum Kind {
@@ -77,18 +85,19 @@ final class StateSize {
         }
     }
 
-    private StateSize() {}
+    private StateSize(Codec<?> codec) {
+        this.hasCustomCodec = !(codec instanceof JacksonCodecs.Json<?>);
+    }
 
     static <S> StateSize of(S state, Codec<S> codec) {
-        StateSize size = new StateSize();
-        if (codec instanceof JacksonCodecs.Json<?>) {
+        StateSize size = new StateSize(codec);
+        if (!size.hasCustomCodec) {
             size.add(state, 0);
             if (!size.hasOpaqueValue) {
                 return size;
             }
         }
         size.values = writtenBytes(state, codec);
-        size.elements = size.values;
         size.bytes = HEAP_PER_WRITTEN_BYTE * size.values;
         return size;
     }
@@ -122,9 +131,12 @@ final class StateSize {
         return values;
     }
 
-    /** Returns the number of elements in all collections, or of written bytes. */
-    long elements() {
-        return elements;
+    Growth growthTo(StateSize next) {
+        if (next.bytes <= bytes) {
+            return Growth.NONE;
+        }
+        boolean addsElements = hasCustomCodec ? next.values - values > WRITTEN_IN_PLACE : next.elements > elements;
+        return addsElements ? Growth.ELEMENTS : Growth.IN_PLACE;
     }
 
     private static Kind kindOf(Class<?> type) {

@@ -193,7 +193,10 @@ public abstract class TypedMachine<S>
         return definition.handlers().size().isGiven()
                 ? Optional.empty()
                 : Optional.of(new MeasuredState.Unsized<>(
-                        state, definition.states(), (origin, command) -> stateAfter(newest, origin, command)));
+                        state,
+                        definition.states(),
+                        requests(),
+                        (origin, command) -> stateAfter(newest, origin, command)));
     }
 
     @InternalApi
@@ -409,35 +412,39 @@ public abstract class TypedMachine<S>
     }
 
     /** Does {@link #bound} with a state that this object does not see. */
-    private HandlerTables.Bound<S> forTrial(TypedMachine<?> newest) {
-        return new HandlerTables.Bound<>(tables(), getClass(), newest.effects) {
-            private S tried = state;
+    private final class Trial extends HandlerTables.Bound<S> {
+        private final TypedMachine<?> newest;
+        private Optional<S> persisted = Optional.empty();
 
-            @Override
-            S state() {
-                return tried;
-            }
+        Trial(TypedMachine<?> newest) {
+            super(TypedMachine.this.tables(), TypedMachine.this.getClass(), newest.effects);
+            this.newest = newest;
+        }
 
-            @Override
-            void persist(S next) {
-                tried = next;
-            }
+        @Override
+        S state() {
+            return persisted.orElse(state);
+        }
 
-            @Override
-            public SortedPairs.Mutable pairs() {
-                return newest.pairs;
-            }
-        };
+        @Override
+        void persist(S next) {
+            persisted = Optional.of(next);
+        }
+
+        @Override
+        public SortedPairs.Mutable pairs() {
+            return newest.pairs;
+        }
     }
 
     private boolean wouldGrow(Origin origin, byte[] command) {
-        return effects.tryCommand(running().forTrial(this), origin, command);
+        return effects.tryCommand(running().new Trial(this), origin, command);
     }
 
-    private S stateAfter(TypedMachine<?> newest, Origin origin, byte[] command) {
-        HandlerTables.Bound<S> trial = forTrial(newest);
+    private Optional<S> stateAfter(TypedMachine<?> newest, Origin origin, byte[] command) {
+        Trial trial = new Trial(newest);
         newest.effects.tryCommand(trial, origin, command);
-        return trial.state();
+        return trial.persisted;
     }
 
     /** Returns the object that has the state and the handlers of the running version. */

@@ -36,9 +36,6 @@ public final class Quota {
     /** Upper estimate of the heap of a session without replies, in bytes. */
     private static final int SESSION_BYTES = 512;
 
-    /** Up to this share of the limit, a measured state may change its elements, so that a full queue can be drained. */
-    private static final int RESERVE_PERCENT = 110;
-
     private final HostedMachines machines;
     private final UsageReport report = new UsageReport();
     private final StateGauges gauges;
@@ -80,8 +77,8 @@ public final class Quota {
     }
 
     /** Follows a command that was applied or refused at this log time, in ms. */
-    public void afterCommand(long time, byte[] command) {
-        gauges.count(command);
+    public void afterCommand(long time, byte[] command, boolean wasApplied) {
+        gauges.count(command, wasApplied);
         measureIfDue(time);
     }
 
@@ -139,7 +136,8 @@ public final class Quota {
     }
 
     /**
-     * Returns why a command must not be applied; empty when it may.
+     * Returns why a command must not be applied; empty when it may. Call it once for each entry, because a gauge may
+     * keep the command as a sample.
      *
      * @param time the log time of its entry, in ms
      */
@@ -163,7 +161,7 @@ public final class Quota {
                 || machines.abilityFor(command, HostedMachine::effects)
                         .filter(effects -> effects.wouldGrow(origin, content))
                         .isPresent()
-                || gauges.wouldGrow(origin, command, percentOfHeap() < RESERVE_PERCENT);
+                || !gauges.admit(origin, command, percentOfHeap());
     }
 
     private boolean mayGrowOnDisk(Origin origin, byte[] command) {

@@ -1,11 +1,18 @@
 package io.balsa.machine.quota;
 
 import io.balsa.machine.Measurable;
+import io.balsa.machine.Measurable.Growth;
+import io.balsa.machine.Measurable.Trial;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Decides when a {@link Measurable} state is measured, and keeps the last result. A measurement visits the whole state,
  * so it is repeated only when enough commands have paid for it, or when they may have used up much of the room that is
  * left. Replicas refuse commands by these rules, so they must not change.
+ *
+ * <p>At a full quota, the gauge also judges commands. That takes a measurement too, so in a large state, the first
+ * command of each kind is a sample for the others until the next reading.
  */
 final class StateGauge {
     /** The next measurement is due after one command for each value, but not before a few commands. */
@@ -28,10 +35,22 @@ final class StateGauge {
 
     private static final long PARTS_OF_ELEMENTS = 64;
 
+    /** The pause is at least 1 ms for so many values, so that measuring takes a small part of the time. */
+    private static final long VALUES_PER_MILLISECOND = 1000;
+
+    /** Up to this share of the limit, a state may grow in place, so that a full queue can be drained. */
+    private static final int RESERVE_PERCENT = 110;
+
+    /** A sample may not be typical. From this share on, it admits only commands that remove outer elements. */
+    private static final int CEILING_PERCENT = 125;
+
     private final Measurable state;
     private Reading last = Reading.NONE;
     private long commands;
     private long commandBytes;
+
+    /** The samples since the last reading, by the name of the command and the sign of the elements that it adds. */
+    private SortedMap<String, Growth> samples = new TreeMap<>();
 
     /**
      * A measurement, and the plan for the next.
@@ -45,8 +64,8 @@ final class StateGauge {
     }
 
     /** All that a snapshot needs: the last reading, and what was applied since. */
-    record Saved(Reading last, long commands, long commandBytes) {
-        static final Saved NONE = new Saved(Reading.NONE, 0, 0);
+    record Saved(Reading last, long commands, long commandBytes, SortedMap<String, Growth> samples) {
+        static final Saved NONE = new Saved(Reading.NONE, 0, 0, new TreeMap<>());
     }
 
     StateGauge(Measurable state) {
@@ -71,6 +90,22 @@ final class StateGauge {
         commandBytes += bytes;
     }
 
+    /** Decides whether a command is applied while this share of the limit is used, and may keep it as a sample. */
+    boolean admit(Trial trial, long percent) {
+        if (last.values() <= SMALL_STATE) {
+            return fits(trial.growth().get(), percent);
+        }
+        String kind = trial.command() + " " + Long.signum(trial.addedElements());
+        if (samples.containsKey(kind) && percent >= CEILING_PERCENT && trial.addedElements() >= 0) {
+            return false;
+        }
+        return fits(samples.computeIfAbsent(kind, first -> trial.growth().get()), percent);
+    }
+
+    private static boolean fits(Growth growth, long percent) {
+        return growth == Growth.NONE || (growth == Growth.IN_PLACE && percent < RESERVE_PERCENT);
+    }
+
     boolean isDue(long time) {
         return isStarted()
                 && (commands >= last.maxCommands()
@@ -92,7 +127,7 @@ final class StateGauge {
 
     private boolean mayHaveMadeRoom(long time) {
         return last.values() <= SMALL_STATE
-                || time - last.time() >= PAUSE
+                || time - last.time() >= Math.max(PAUSE, last.values() / VALUES_PER_MILLISECOND)
                 || (last.outerElements() - state.outerElements()) * PARTS_OF_ELEMENTS > last.outerElements();
     }
 
@@ -111,15 +146,17 @@ final class StateGauge {
                 Math.max(1, step / HEAP_PER_BYTE));
         commands = 0;
         commandBytes = 0;
+        samples.clear();
     }
 
     Saved save() {
-        return new Saved(last, commands, commandBytes);
+        return new Saved(last, commands, commandBytes, new TreeMap<>(samples));
     }
 
     void restore(Saved saved) {
         last = saved.last();
         commands = saved.commands();
         commandBytes = saved.commandBytes();
+        samples = new TreeMap<>(saved.samples());
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.machine.quota;
 import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
+import io.balsa.machine.Measurable.Growth;
 import io.balsa.machine.SchemaMachine;
 import io.balsa.machine.SessionMachine.Origin;
 import java.io.DataInput;
@@ -56,6 +57,11 @@ public final class StateGauges {
             out.writeLong(saved.last().maxCommandBytes());
             out.writeLong(saved.commands());
             out.writeLong(saved.commandBytes());
+            out.writeInt(saved.samples().size());
+            for (Map.Entry<String, Growth> sample : saved.samples().entrySet()) {
+                out.writeUTF(sample.getKey());
+                out.writeUTF(sample.getValue().name());
+            }
         }
 
         /** Reads what follows the {@link #MARK}. */
@@ -65,9 +71,17 @@ public final class StateGauges {
                 String name = in.readUTF();
                 StateGauge.Reading last = new StateGauge.Reading(
                         in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
-                byName.put(name, new StateGauge.Saved(last, in.readLong(), in.readLong()));
+                byName.put(name, new StateGauge.Saved(last, in.readLong(), in.readLong(), readSamples(in)));
             }
             return new Readings(byName);
+        }
+
+        private static SortedMap<String, Growth> readSamples(DataInput in) throws IOException {
+            SortedMap<String, Growth> samples = new TreeMap<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                samples.put(in.readUTF(), Growth.valueOf(in.readUTF()));
+            }
+            return samples;
         }
     }
 
@@ -95,10 +109,10 @@ public final class StateGauges {
         return bytes;
     }
 
-    void count(byte[] command) {
+    void count(byte[] command, boolean wasApplied) {
         StateGauge gauge = gaugeFor(command);
         if (gauge != null) {
-            gauge.count(command.length);
+            gauge.count(wasApplied ? command.length : 0);
         }
     }
 
@@ -117,10 +131,14 @@ public final class StateGauges {
         }
     }
 
-    /** See {@link io.balsa.machine.Measurable#wouldGrow}. */
-    boolean wouldGrow(Origin origin, byte[] command, boolean mayChange) {
+    /** See {@link StateGauge#admit}. */
+    boolean admit(Origin origin, byte[] command, long percent) {
         StateGauge gauge = gaugeFor(command);
-        return gauge != null && gauge.state().wouldGrow(origin, machines.contentOf(command), mayChange);
+        return gauge == null
+                || gauge.state()
+                        .tryCommand(origin, machines.contentOf(command))
+                        .map(trial -> gauge.admit(trial, percent))
+                        .orElse(true);
     }
 
     /** Returns null if the state machine of a command has none. */

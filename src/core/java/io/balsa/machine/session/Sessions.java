@@ -351,7 +351,7 @@ public final class Sessions {
         CommandResult result = refusal.isPresent()
                 ? CommandResult.refused(refusal.get(), index)
                 : CommandResult.done(index, applied(command));
-        limits.quota().afterCommand(now, command.command());
+        limits.quota().afterCommand(now, command.command(), refusal.isEmpty());
         return result;
     }
 

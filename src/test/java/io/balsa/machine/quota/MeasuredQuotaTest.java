@@ -6,22 +6,29 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.datatype.pcollections.PCollectionsModule;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.machine.Measurable;
 import io.balsa.machine.session.LimitedReplica;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.typed.Codec;
 import io.balsa.typed.Codecs;
 import io.balsa.typed.Command;
 import io.balsa.typed.Effect;
 import io.balsa.typed.Handlers;
+import io.balsa.typed.NextVersion;
 import io.balsa.typed.TypedMachine;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.PVector;
@@ -43,6 +50,9 @@ final class MeasuredQuotaTest {
 
     record Note(int length) implements Command<Void> {}
 
+    /** Replaces the first job by two short records. */
+    record Close() implements Command<Void> {}
+
     record Claimed(String job, long index) {}
 
     record Jobs(PVector<String> ready, PMap<Long, Claimed> claimed, String notes) {}
@@ -50,9 +60,19 @@ final class MeasuredQuotaTest {
     static final class Queue extends TypedMachine<Jobs> {
         private static final Codecs CODECS = Codecs.jackson(new PCollectionsModule());
 
+        private final Codecs codecs;
+
+        Queue() {
+            this(CODECS);
+        }
+
+        Queue(Codecs codecs) {
+            this.codecs = codecs;
+        }
+
         @Override
         protected Codecs codecs() {
-            return CODECS;
+            return codecs;
         }
 
         @Override
@@ -72,6 +92,9 @@ final class MeasuredQuotaTest {
                             Note.class,
                             (s, note) ->
                                     Effect.persist(new Jobs(s.ready, s.claimed, s.notes + "n".repeat(note.length))))
+                    .onCommand(
+                            Close.class,
+                            (s, close) -> withReady(s, s.ready.minus(0).plus("").plus("")))
                     .onCommand(Claim.class, (s, claim, origin) -> claim(s, origin.index()));
         }
 
@@ -85,6 +108,46 @@ final class MeasuredQuotaTest {
             }
             Claimed claimed = new Claimed(jobs.ready.get(0), index);
             return Effect.persist(new Jobs(jobs.ready.minus(0), jobs.claimed.plus(index, claimed), jobs.notes));
+        }
+    }
+
+    /** Custom codecs, which count the states that they write. */
+    private static final class CountingCodecs implements Codecs {
+        private int states;
+
+        @Override
+        public <T> Codec<T> of(Type type, Use use) {
+            Codec<T> json = Queue.CODECS.of(type, use);
+            return new Codec<>() {
+                @Override
+                public void write(T value, OutputStream out) throws IOException {
+                    states += use == Use.STATE ? 1 : 0;
+                    json.write(value, out);
+                }
+
+                @Override
+                public T read(InputStream in) throws IOException {
+                    return json.read(in);
+                }
+            };
+        }
+    }
+
+    static final class RecodedQueue extends NextVersion<Jobs> {
+        private final Codecs codecs = new CountingCodecs();
+
+        RecodedQueue() {
+            super(new Queue());
+        }
+
+        @Override
+        protected Codecs codecs() {
+            return codecs;
+        }
+
+        @Override
+        protected Handlers<Jobs> handlers() {
+            return newHandlers();
         }
     }
 
@@ -103,22 +166,23 @@ final class MeasuredQuotaTest {
         }
     }
 
-    record Texts(List<Text> all) {}
+    record Texts(List<Text> all, String notes) {}
 
     static final class Archive extends TypedMachine<Texts> {
         @Override
         protected Texts emptyState() {
-            return new Texts(List.of());
+            return new Texts(List.of(), "");
         }
 
         @Override
         protected Handlers<Texts> handlers() {
             return newHandlers()
                     .onCommand(Drop.class, (texts, drop) -> Effect.persist(emptyState()))
+                    .onCommand(Claim.class, (texts, claim) -> Effect.persist(new Texts(texts.all, texts.notes + "c")))
                     .onCommand(Add.class, (texts, add) -> {
                         List<Text> more = new ArrayList<>(texts.all);
                         more.add(new Text("t".repeat(add.length)));
-                        return Effect.persist(new Texts(more));
+                        return Effect.persist(new Texts(more, texts.notes));
                     });
         }
     }
@@ -170,8 +234,108 @@ final class MeasuredQuotaTest {
         LimitedReplica replica = replica(new Archive(), 400_000);
 
         assertThat(fill(replica, new Add(1000), 200)).isBetween(99, 104);
+        assertThat(outcome(replica, new Claim())).isEqualTo(DONE);
         assertThat(outcome(replica, new Drop(0))).isEqualTo(DONE);
         assertThat(outcome(replica, new Add(1000))).isEqualTo(DONE);
+    }
+
+    @Test
+    void aFullQueueWithCustomCodecsCanBeClaimed() {
+        LimitedReplica replica = replica(new Queue(new CountingCodecs()), 400_000);
+
+        assertThat(fill(replica, new Add(1000), 200)).isBetween(99, 104);
+        assertThat(fill(replica, new Claim(), 50)).isEqualTo(50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400_000, 350_000, 200_000})
+    void aLargeStateIsNotMeasuredForEachCommand(int quota) {
+        CountingCodecs codecs = new CountingCodecs();
+        LimitedReplica replica = filledBeyond(new Queue(codecs), quota);
+        codecs.states = 0;
+
+        for (int refused = 0; refused < 500; refused++) {
+            assertThat(outcome(replica, new Add(5000))).isEqualTo(REFUSED);
+        }
+
+        assertThat(codecs.states).isBetween(1, 2);
+        assertThat(outcome(replica, new Drop(60))).isEqualTo(DONE);
+    }
+
+    @Test
+    void refusedCommandsDoNotSlowDownThoseThatMakeRoom() {
+        LimitedReplica replica = filledBeyond(new Queue(new CountingCodecs()), 350_000);
+
+        for (int round = 0; round < 10; round++) {
+            assertThat(outcome(replica, new Add(1000))).isEqualTo(REFUSED);
+            assertThat(outcome(replica, new Drop(1))).isEqualTo(DONE);
+        }
+    }
+
+    @Test
+    void anUntypicalSampleAdmitsNothingAboveTheCeiling() {
+        LimitedReplica replica = filledBeyond(new Queue(new CountingCodecs()), 300_000);
+
+        assertThat(outcome(replica, new Note(0))).isEqualTo(DONE);
+        assertThat(outcome(replica, new Note(1000))).isEqualTo(REFUSED);
+    }
+
+    /** Returns a replica that has got its quota after 100 jobs, which take 400 kB with custom codecs. */
+    private static LimitedReplica filledBeyond(Queue queue, long quota) {
+        LimitedReplica replica = new LimitedReplica(queue, FormatLevel.SEVENTH, quota, 10);
+        assertThat(fill(replica, new Add(1000), 99)).isEqualTo(99);
+        replica.configure(FormatLevel.EIGHTH, quota);
+        assertThat(outcome(replica, new Add(1000))).isEqualTo(DONE);
+        assertThat(outcome(replica, new Drop(0))).isEqualTo(DONE);
+        return replica;
+    }
+
+    @Test
+    void aLargeStateMayShrinkByACommandThatAddsElements() {
+        LimitedReplica replica = replica(new Queue(), MIB);
+        assertThat(fill(replica, new Add(10_000), 5)).isEqualTo(5);
+        assertThat(fill(replica, new Add(8), 20_000)).isBetween(10_001, 19_999);
+
+        assertThat(outcome(replica, new Close())).isEqualTo(DONE);
+        assertThat(outcome(replica, new Add(8))).isEqualTo(REFUSED);
+    }
+
+    @Test
+    void aStateThatHasOutgrownItsReserveWorksAgainWithALargerQuota() {
+        LimitedReplica replica = filledBeyond(new Queue(), 50_000);
+        assertThat(LimitedReplica.refusal(replica.apply(0, ENCODER.encode(new Claim()))))
+                .hasValueSatisfying(refused -> assertThat(refused.nextStep()).contains("a larger raft.quota"));
+
+        replica.configure(FormatLevel.EIGHTH, 200_000);
+
+        assertThat(outcome(replica, new Claim())).isEqualTo(DONE);
+    }
+
+    @Test
+    void aVersionWithOtherCodecsIsMeasuredByThem() {
+        RecodedQueue measuredBefore = new RecodedQueue();
+        RecodedQueue restarted = new RecodedQueue();
+        Measurable.Size old = sizeOf(measuredBefore);
+
+        measuredBefore.upgrade(2);
+        restarted.upgrade(2);
+
+        assertThat(sizeOf(measuredBefore)).isEqualTo(sizeOf(restarted)).isNotEqualTo(old);
+    }
+
+    private static Measurable.Size sizeOf(TypedMachine<?> machine) {
+        return machine.measurable().orElseThrow().size();
+    }
+
+    @Test
+    void aRestoredReplicaHasTheSameSamples() throws IOException {
+        LimitedReplica original = filledBeyond(new Queue(new CountingCodecs()), 400_000);
+        assertThat(outcome(original, new Note(1000))).isEqualTo(REFUSED);
+        LimitedReplica copy = replica(new Queue(new CountingCodecs()), 400_000);
+
+        copy.install(original);
+
+        assertThat(outcome(copy, new Note(0))).isEqualTo(outcome(original, new Note(0)));
     }
 
     @Test
