@@ -121,5 +121,5 @@ run_projects() {
     run "$1/rocksdb" 'visit 1' "$config" Main
     run "$1/server" 'visit 1' "$config" -Draft.http.embedded=on -Draft.http.port="$(free_port)" Main
     run "$1/testkit" 'visit 1' Main
-    run "$1/spring" 'visit 1' -Dbalsa.client.timeout=1m Main
+    run "$1/spring" 'visit 1' -Dbalsa.mode=development -Dbalsa.client.timeout=1m Main
 }
