@@ -23,7 +23,8 @@ import java.util.function.Consumer;
  *
  * <p>All nodes must have the same state machines under the same names. Add a new one on all nodes before the first
  * command is sent to it. A node cannot restore the snapshot of another one that has more state machines: it exits with
- * an error until it is started with all of them. So a state machine cannot be removed later, even if it was never used.
+ * an error until it is started with all of them. A data folder records its state machines, and refuses a start without
+ * one. Once a snapshot has the state of one, keep its name, for a version that empties the state.
  *
  * <p>Commands wait while a snapshot is written, unless all state machines are {@link Freezable}.
  */
