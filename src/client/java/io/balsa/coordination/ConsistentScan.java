@@ -10,20 +10,23 @@ import io.balsa.kv.KvReply.Listed;
 import io.balsa.kv.KvReply.Listing;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Copies the pairs with a prefix as each group has had them at one moment, so the copy has whole transactions.
  *
- * <p>Each page is a separate read. The last {@link Part} therefore corrects the earlier ones with the changes that the
- * group has made since before the first page. A key that has not changed has the same value on every page. If the
+ * <p>Each page is a separate read. So the scan also reads the changes that the group has made since before the first
+ * page, and passes them on as corrections. A key that has not changed has the same value on every page. If the
  * group no longer has those changes, the scan starts over. One call may be under way at a time.
  */
 @InternalApi
 public final class ConsistentScan {
     private static final int ATTEMPTS = 3;
+
+    /** A node keeps only its newest changes, so a long scan fetches them on its way, from waiting shards too. */
+    private static final int PAGES_BETWEEN_CHANGES = 8;
 
     private final PerShard<Group> groups;
     private final byte[] prefix;
@@ -33,7 +36,9 @@ public final class ConsistentScan {
     private PerShard<GroupScan> scans;
     private MergedScan merged;
     private boolean hasMorePages;
+    private long pages;
     private long read;
+    private long removals;
     private int attempts;
     private boolean hasGivenUp;
 
@@ -57,12 +62,22 @@ public final class ConsistentScan {
      * A step towards the copy.
      *
      * @param startsOver whether the caller must discard all earlier parts
-     * @param pairs they replace earlier pairs with the same keys
-     * @param removed keys that the copy does not have; only the last part has some
+     * @param corrections they replace earlier corrections of their keys, and the pairs of all parts, even later ones
      * @param knowsExpiries false if the cluster is too old to say when these pairs expire
      */
     public record Part(
-            boolean startsOver, List<Listed> pairs, List<byte[]> removed, boolean knowsExpiries, boolean isLast) {}
+            boolean startsOver,
+            List<Listed> pairs,
+            List<Correction> corrections,
+            boolean knowsExpiries,
+            boolean isLast) {}
+
+    /**
+     * A key that has changed during the scan.
+     *
+     * @param pair empty if the key was removed
+     */
+    public record Correction(byte[] key, Optional<Listed> pair) {}
 
     public ConsistentScan(PerShard<Group> groups, byte[] prefix, Purpose purpose) {
         this(groups, prefix, purpose, Long.MAX_VALUE);
@@ -79,53 +94,64 @@ public final class ConsistentScan {
 
     private void begin() {
         LargePages size = LargePages.among(groups);
-        scans = groups.map(group -> new GroupScan(group, prefix, purpose, size));
+        scans = groups.map(group -> new GroupScan(group, prefix, purpose, size, limit));
         merged = new MergedScan(scans.map(scan -> scan::read), KvQuery.Scan.of(prefix));
         hasMorePages = true;
+        pages = 0;
         read = 0;
+        removals = 0;
         attempts++;
     }
 
     /** Fails with an {@link UnavailableException} when a group does not answer, or has lost the changes three times. */
     public CompletionStage<Part> next() {
-        if (needsPage()) {
-            return merged.next().thenApply(page -> isLost() ? startOver() : onPage(page));
+        long behind = countBehind();
+        if (behind == 0 && needsPage()) {
+            return merged.next().thenApply(this::onPage);
         }
-        return scans.askAll(GroupScan::catchUp).thenCompose(done -> {
-            if (isLost() || removesMisplacedKey()) {
-                return CompletableFuture.completedFuture(startOver());
-            }
-            return needsPage() ? next() : CompletableFuture.completedFuture(corrections());
-        });
+        LargePages size = LargePages.among(Math.max(1, behind));
+        return scans.askAll(scan -> scan.catchUp(size)).thenApply(this::onCorrections);
+    }
+
+    private long countBehind() {
+        return scans.all().stream().filter(GroupScan::isBehind).count();
     }
 
     private boolean needsPage() {
-        return hasMorePages && (read < limit || read - removed().size() < limit);
+        return hasMorePages && read - removals < limit;
     }
 
-    private boolean isLost() {
-        return scans.all().stream().anyMatch(GroupScan::isLost);
-    }
-
-    /** Another shard may have listed the same key, which must then stay. */
-    private boolean removesMisplacedKey() {
-        return IntStream.range(0, scans.count())
-                .anyMatch(shard -> scans.get(shard).removed().anyMatch(key -> scans.shardOfName(key) != shard));
+    private boolean isDone() {
+        return !needsPage() && countBehind() == 0;
     }
 
     private Part onPage(Listing page) {
         hasMorePages = page.next().isPresent();
         read += page.pairs().size();
-        return new Part(false, page.pairs(), List.of(), page.knowsExpiries(), false);
+        boolean isEnding = !needsPage();
+        if (++pages % PAGES_BETWEEN_CHANGES == 0 || isEnding) {
+            scans.all().forEach(scan -> scan.beginCatchUp(isEnding));
+        }
+        return new Part(false, page.pairs(), List.of(), page.knowsExpiries(), isDone());
     }
 
-    private Part corrections() {
-        List<Listed> written = scans.all().stream().flatMap(GroupScan::written).toList();
-        return new Part(false, written, removed(), scans.all().stream().allMatch(GroupScan::knowsExpiries), true);
+    private Part onCorrections(List<List<Correction>> ofShards) {
+        if (scans.all().stream().anyMatch(GroupScan::isLost) || removesMisplacedKey(ofShards)) {
+            return startOver();
+        }
+        List<Correction> all = ofShards.stream().flatMap(List::stream).toList();
+        removals += removed(all).count();
+        return new Part(false, List.of(), all, true, isDone());
     }
 
-    private List<byte[]> removed() {
-        return scans.all().stream().flatMap(GroupScan::removed).toList();
+    /** Another shard may have listed the same key, which must then stay. */
+    private boolean removesMisplacedKey(List<List<Correction>> ofShards) {
+        return IntStream.range(0, scans.count())
+                .anyMatch(shard -> removed(ofShards.get(shard)).anyMatch(key -> scans.shardOfName(key) != shard));
+    }
+
+    private static Stream<byte[]> removed(List<Correction> corrections) {
+        return corrections.stream().filter(one -> one.pair().isEmpty()).map(Correction::key);
     }
 
     private Part startOver() {

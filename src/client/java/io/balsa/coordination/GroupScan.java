@@ -1,27 +1,28 @@
 package io.balsa.coordination;
 
-import io.balsa.Applied;
 import io.balsa.client.RefusedException;
 import io.balsa.coordination.ChangeFeeds.Place;
+import io.balsa.coordination.ConsistentScan.Correction;
 import io.balsa.coordination.ConsistentScan.Purpose;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.KvReply.Listed;
 import io.balsa.kv.KvReply.Listing;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntFunction;
-import java.util.stream.Stream;
 
-/** Reads the pages of one group for a {@link ConsistentScan}, and collects the changes that are made meanwhile. */
+/** Reads the pages of one group for a {@link ConsistentScan}, and the changes that are made meanwhile. */
 final class GroupScan {
-    /** A node keeps only its newest changes, so a long scan fetches them on its way. */
-    private static final int PAGES_BETWEEN_CHANGES = 8;
+    /** So many further pages of changes may pass until one ends at a moment without {@link #vanished} keys. */
+    private static final int MOST_EXTRA_PAGES = 50;
 
     private static final Place PRESENT = new Place(-1, KvQuery.ChangesInGeneration.ANY);
 
@@ -29,125 +30,156 @@ final class GroupScan {
     private final byte[] prefix;
     private final Purpose purpose;
     private final LargePages size;
+    private final long limit;
+    private final ChangePages changes;
 
-    /** The newest pair of each key that has changed; empty if it was removed. */
-    private final Map<byte[], Optional<Listed>> changed = new TreeMap<>(Arrays::compareUnsigned);
+    /** Keys that exist at the place, but were removed before their time to live could be read. */
+    private final Set<byte[]> vanished = new TreeSet<>(Arrays::compareUnsigned);
 
-    /** The changes are collected up to here. It is empty as long as one page has all pairs. */
+    /** The changes are read up to here. It is empty as long as one page has all pairs that count. */
     private Optional<Place> place = Optional.empty();
 
-    private int pages;
-    private boolean isLost;
-    private boolean knowsExpiries = true;
+    /** Later pages have the keys after this one; empty after the last page. */
+    private Optional<byte[]> unreadAfter = Optional.empty();
 
-    GroupScan(ConsistentScan.Group group, byte[] prefix, Purpose purpose, LargePages size) {
+    /** An index that is later than all pages so far. It is fixed, so a scan does not chase the writers. */
+    private OptionalLong target = OptionalLong.empty();
+
+    private boolean needsExpiries = true;
+    private boolean isBehind;
+    private boolean isEnding;
+    private int extraPages;
+    private boolean isLost;
+
+    GroupScan(ConsistentScan.Group group, byte[] prefix, Purpose purpose, LargePages size, long limit) {
         this.group = group;
         this.prefix = prefix;
         this.purpose = purpose;
         this.size = size;
+        this.limit = limit;
+        this.changes = new ChangePages(group);
     }
 
-    /** A first page that is not the only one is read again, because the changes must begin before it. */
+    /** A first page that does not suffice is read again, because the changes must begin before it. */
     CompletionStage<Listing> read(KvQuery.Scan scan) {
         if (place.isPresent()) {
-            return ++pages % PAGES_BETWEEN_CHANGES == 0 ? catchUp().thenCompose(done -> page(scan)) : page(scan);
+            return page(scan);
         } else if (purpose == Purpose.WATCH) {
             return readAfterPlace(scan);
         }
         return page(scan)
-                .thenCompose(first ->
-                        first.next().isEmpty() ? CompletableFuture.completedFuture(first) : readAfterPlace(scan));
+                .thenCompose(first -> first.next().isEmpty() || first.pairs().size() >= limit
+                        ? CompletableFuture.completedFuture(
+                                new Listing(first.pairs(), Optional.empty(), first.knowsExpiries()))
+                        : readAfterPlace(scan));
     }
 
     private CompletionStage<Listing> readAfterPlace(KvQuery.Scan scan) {
-        return PRESENT.query(prefix, 1).ask(group::ask).thenCompose(answer -> {
-            if (isUnknown(answer)) {
-                throw RefusedException.tooOld();
-            }
-            place = Optional.of(new Place(Watch.changes(KeyClient.checked(answer))));
+        return present().thenCompose(present -> {
+            place = Optional.of(present);
             return page(scan);
         });
     }
 
-    private CompletionStage<Listing> page(KvQuery.Scan scan) {
-        if (purpose == Purpose.EXPORT) {
-            return size.ask(new KvQuery.ScanWithExpiry(scan, KvQuery.ScanWithExpiry.WHOLE), group::ask)
-                    .thenApply(answer -> Decoding.trusted(KeyClient.checked(answer)::listing));
-        }
-        return size.ask(scan, group::ask)
-                .thenApply(answer -> MergedScan.listingOf(Decoding.trusted(KeyClient.checked(answer)::page)));
-    }
-
-    /** Collects the changes up to a moment that is later than all pages so far. */
-    CompletionStage<Void> catchUp() {
-        if (place.isEmpty() || isLost) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return collectNext(place.get().query(prefix, KvQuery.Scan.MAX_PAIRS))
-                .thenCompose(hasMore -> hasMore ? catchUp() : CompletableFuture.completedFuture(null));
-    }
-
-    private CompletionStage<Boolean> collectNext(KvQuery.ChangesInGeneration query) {
-        if (purpose != Purpose.EXPORT) {
-            return collectWithoutExpiries(query);
-        }
-        return group.ask(new KvQuery.ChangesWithExpiry(query).encode()).thenCompose(answer -> {
-            if (isUnknown(answer)) {
-                return collectWithoutExpiries(query);
+    private CompletionStage<Place> present() {
+        return PRESENT.query(prefix, 1).ask(group::ask).thenApply(answer -> {
+            if (Decoding.trusted(() -> KvReply.decode(answer.reply())).status() == KvReply.Status.MALFORMED) {
+                throw RefusedException.tooOld();
             }
-            KvReply.ExpiringChanges page = Decoding.trusted(KeyClient.checked(answer)::expiringChanges);
-            return CompletableFuture.completedFuture(collect(page.changes(), page.ttlMillis()::get));
+            return new Place(Watch.changes(KeyClient.checked(answer)));
         });
     }
 
-    private CompletionStage<Boolean> collectWithoutExpiries(KvQuery.ChangesInGeneration query) {
-        return query.ask(group::ask).thenApply(answer -> {
-            boolean hasMore = collect(Watch.changes(KeyClient.checked(answer)), any -> OptionalLong.empty());
-            knowsExpiries &= written().findAny().isEmpty();
-            return hasMore;
+    private CompletionStage<Listing> page(KvQuery.Scan scan) {
+        CompletionStage<Listing> asked = purpose == Purpose.EXPORT
+                ? size.ask(new KvQuery.ScanWithExpiry(scan, KvQuery.ScanWithExpiry.WHOLE), group::ask)
+                        .thenApply(answer -> Decoding.trusted(KeyClient.checked(answer)::listing))
+                : size.ask(scan, group::ask)
+                        .thenApply(answer -> MergedScan.listingOf(Decoding.trusted(KeyClient.checked(answer)::page)));
+        return asked.thenApply(page -> {
+            unreadAfter = page.next();
+            needsExpiries &= page.knowsExpiries();
+            return page;
         });
     }
 
-    /** Returns whether the group has further changes. */
-    private boolean collect(KvReply.Changes page, IntFunction<OptionalLong> ttlMillis) {
-        if (page.gap()) {
-            isLost = true;
-            return false;
+    /**
+     * Makes this scan {@link #isBehind} until it has read the changes up to a moment after all pages so far.
+     *
+     * @param isEnding whether the copy is to show that moment
+     */
+    void beginCatchUp(boolean isEnding) {
+        this.isEnding = isEnding;
+        isBehind = place.isPresent();
+        target = OptionalLong.empty();
+        extraPages = 0;
+    }
+
+    boolean isBehind() {
+        return isBehind;
+    }
+
+    /** Reads one page of changes, which ends between two transactions. Returns the last correction of each key. */
+    CompletionStage<List<Correction>> catchUp(LargePages pageSize) {
+        if (!isBehind) {
+            return CompletableFuture.completedFuture(List.of());
         }
-        for (int number = 0; number < page.changes().size(); number++) {
-            KvReply.Change change = page.changes().get(number);
-            OptionalLong ttl = ttlMillis.apply(number);
-            changed.put(change.key(), change.value().map(value -> new Listed(change.key(), value, value.length, ttl)));
+        KvQuery.ChangesInGeneration query = place().query(prefix, KvQuery.ChangesWithExpiry.MAX_CHANGES);
+        return changes.read(query, pageSize, key -> needsExpiries && wasRead(key))
+                .thenCompose(page -> {
+                    if (page.changes().gap()) {
+                        isLost = true;
+                        return CompletableFuture.completedFuture(List.of());
+                    }
+                    List<Correction> corrections = corrections(page);
+                    return advance(page.changes()).thenApply(done -> corrections);
+                });
+    }
+
+    private boolean wasRead(byte[] key) {
+        return unreadAfter.isEmpty() || Arrays.compareUnsigned(key, unreadAfter.get()) <= 0;
+    }
+
+    /** Leaves out the keys of later pages, because those pages will show the change. */
+    private List<Correction> corrections(KvReply.ExpiringChanges page) {
+        Map<byte[], Correction> newest = new TreeMap<>(Arrays::compareUnsigned);
+        List<KvReply.Change> all = page.changes().changes();
+        for (int number = 0; number < all.size(); number++) {
+            byte[] key = all.get(number).key();
+            OptionalLong ttl = needsExpiries ? page.ttlMillis().get(number) : OptionalLong.empty();
+            Optional<Listed> pair = all.get(number).value().map(value -> new Listed(key, value, value.length, ttl));
+            if (wasRead(key)) {
+                newest.put(key, new Correction(key, pair));
+            }
         }
+        newest.keySet().forEach(vanished::remove);
+        newest.values().stream()
+                .flatMap(correction -> correction.pair().stream())
+                .filter(pair -> pair.ttlMillis().equals(KvReply.ExpiringChanges.GONE))
+                .forEach(pair -> vanished.add(pair.key()));
+        return List.copyOf(newest.values());
+    }
+
+    /** A page of changes always follows the choice of a target, and is a gap if that is of another generation. */
+    private CompletionStage<Void> advance(KvReply.Changes page) {
         place = Optional.of(new Place(page));
-        return page.more();
+        if (page.more() && target.isEmpty()) {
+            return present().thenAccept(present -> target = OptionalLong.of(present.index()));
+        }
+        if (!page.more() || page.next() >= target.orElseThrow()) {
+            target = OptionalLong.of(page.next());
+            isBehind = isEnding && !vanished.isEmpty();
+            isLost |= isBehind && ++extraPages > MOST_EXTRA_PAGES;
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
-    private static boolean isUnknown(Applied answer) {
-        return Decoding.trusted(() -> KvReply.decode(answer.reply())).status() == KvReply.Status.MALFORMED;
-    }
-
-    /** Returns whether the group has forgotten changes that were made during the scan. */
+    /** Returns whether the group has forgotten changes, or times to live, that the copy needs. */
     boolean isLost() {
         return isLost;
     }
 
-    /** Returns false if the cluster is too old to say when the {@link #written} pairs expire. */
-    boolean knowsExpiries() {
-        return knowsExpiries;
-    }
-
     Place place() {
         return place.orElseThrow();
-    }
-
-    Stream<Listed> written() {
-        return changed.values().stream().flatMap(Optional::stream);
-    }
-
-    Stream<byte[]> removed() {
-        return changed.entrySet().stream()
-                .filter(change -> change.getValue().isEmpty())
-                .map(Map.Entry::getKey);
     }
 }

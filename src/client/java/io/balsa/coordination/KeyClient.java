@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -103,18 +105,24 @@ final class KeyClient {
 
     /** Returns the result of a scan, in memory. */
     static CompletionStage<NavigableMap<byte[], byte[]>> copy(ConsistentScan scan) {
-        return drain(scan, new TreeMap<>(Arrays::compareUnsigned));
+        return drain(scan, new TreeMap<>(Arrays::compareUnsigned), new TreeSet<>(Arrays::compareUnsigned));
     }
 
     private static CompletionStage<NavigableMap<byte[], byte[]>> drain(
-            ConsistentScan scan, NavigableMap<byte[], byte[]> pairs) {
+            ConsistentScan scan, NavigableMap<byte[], byte[]> pairs, Set<byte[]> corrected) {
         return scan.next().thenCompose(part -> {
             if (part.startsOver()) {
-                pairs.clear();
+                return copy(scan);
             }
-            part.pairs().forEach(pair -> pairs.put(pair.key(), pair.value()));
-            part.removed().forEach(pairs::remove);
-            return part.isLast() ? CompletableFuture.completedFuture(pairs) : drain(scan, pairs);
+            for (ConsistentScan.Correction correction : part.corrections()) {
+                corrected.add(correction.key());
+                pairs.remove(correction.key());
+                correction.pair().ifPresent(pair -> pairs.put(pair.key(), pair.value()));
+            }
+            part.pairs().stream()
+                    .filter(pair -> !corrected.contains(pair.key()))
+                    .forEach(pair -> pairs.put(pair.key(), pair.value()));
+            return part.isLast() ? CompletableFuture.completedFuture(pairs) : drain(scan, pairs, corrected);
         });
     }
 

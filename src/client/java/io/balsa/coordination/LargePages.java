@@ -24,7 +24,11 @@ public record LargePages(int maxBytes) {
 
     /** Returns the size for a scan that holds a page of each of these shards. They divide one large page. */
     public static LargePages among(PerShard<?> shards) {
-        return new LargePages(Math.max(KvQuery.Scan.MAX_BYTES, WHOLE.maxBytes / shards.count()));
+        return among(shards.count());
+    }
+
+    static LargePages among(long shards) {
+        return new LargePages((int) Math.max(KvQuery.Scan.MAX_BYTES, WHOLE.maxBytes / shards));
     }
 
     /**
@@ -37,13 +41,19 @@ public record LargePages(int maxBytes) {
         if (maxBytes == KvQuery.Scan.MAX_BYTES) {
             return askUsual(scan, send);
         }
-        return send.apply(new KvQuery.Sized(scan, maxBytes).encode())
+        return askIfPossible(new KvQuery.Sized(scan, maxBytes), send)
+                .thenCompose(answer ->
+                        answer.isPresent() ? CompletableFuture.completedFuture(answer.get()) : askUsual(scan, send));
+    }
+
+    /** Returns no answer if the cluster does not know the query, or its messages are too small for the reply. */
+    static CompletionStage<Optional<Applied>> askIfPossible(
+            KvQuery query, Function<byte[], CompletionStage<Applied>> send) {
+        return send.apply(query.encode())
                 .thenApply(answer -> Optional.of(answer).filter(LargePages::isUnderstood))
                 .exceptionallyCompose(failure -> isTooLarge(Waits.causeOf(failure))
                         ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(failure))
-                .thenCompose(answer ->
-                        answer.isPresent() ? CompletableFuture.completedFuture(answer.get()) : askUsual(scan, send));
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static CompletionStage<Applied> askUsual(KvQuery scan, Function<byte[], CompletionStage<Applied>> send) {

@@ -217,18 +217,24 @@ public sealed interface KvQuery {
     }
 
     /**
-     * Does a {@link ChangesInGeneration}, and also reads when the changed keys expire. Answered with {@link
-     * KvReply.ExpiringChanges}.
+     * Does a {@link ChangesInGeneration} with a larger page, and also reads when the changed keys expire. Answered
+     * with {@link KvReply.ExpiringChanges}.
      *
      * <p>Known from format level 8 on; {@code MALFORMED} before.
+     *
+     * @param maxBytes as for {@link Sized}
      */
     @InternalApi
-    record ChangesWithExpiry(ChangesInGeneration changes) implements KvQuery {
+    record ChangesWithExpiry(ChangesInGeneration changes, int maxBytes) implements KvQuery {
+        /** Largest number of changes in a page. */
+        public static final int MAX_CHANGES = 10_000;
+
         @Override
         public byte[] encode() {
             return changes.changes()
                     .writeTo(Kind.CHANGES_WITH_EXPIRY.begin())
                     .number(changes.generation())
+                    .integer(maxBytes)
                     .end();
         }
     }
@@ -294,7 +300,8 @@ public sealed interface KvQuery {
             case SIZED -> readSized(in);
             case CHANGES -> readChanges(in);
             case CHANGES_IN_GENERATION -> new ChangesInGeneration(readChanges(in), in.number());
-            case CHANGES_WITH_EXPIRY -> new ChangesWithExpiry(new ChangesInGeneration(readChanges(in), in.number()));
+            case CHANGES_WITH_EXPIRY ->
+                new ChangesWithExpiry(new ChangesInGeneration(readChanges(in), in.number()), in.count());
         };
     }
 

@@ -154,10 +154,14 @@ public record KvReply(Status status, byte[] body) {
     /**
      * The changes that a {@link KvQuery.ChangesWithExpiry} has asked for.
      *
-     * @param ttlMillis for each change, the present time to live of its key, as a {@link Listed} has it
+     * @param ttlMillis for each change, the present time to live of its key, as a {@link Listed} has it, or
+     *     {@link #GONE}
      */
     @InternalApi
-    public record ExpiringChanges(Changes changes, List<OptionalLong> ttlMillis) {}
+    public record ExpiringChanges(Changes changes, List<OptionalLong> ttlMillis) {
+        /** Stands for the time to live of a key that a change after this page has removed. */
+        public static final OptionalLong GONE = OptionalLong.of(Long.MAX_VALUE);
+    }
 
     /**
      * The effect of a command on its key.

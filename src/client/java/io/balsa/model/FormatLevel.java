@@ -50,8 +50,8 @@ public final class FormatLevel {
     public static final int SEVENTH = 7;
 
     /**
-     * A session applies its client's commands in the order of their sequence numbers. The key-value store says when
-     * changed keys expire. A typed state that declares no size is measured, and counts towards the quota.
+     * A session applies its client's commands in the order of their sequence numbers. A scan reads changes in large
+     * pages, with expiries. A typed state that declares no size is measured, and counts towards the quota.
      */
     public static final int EIGHTH = 8;
 

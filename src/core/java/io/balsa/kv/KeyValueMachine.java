@@ -311,7 +311,7 @@ public final class KeyValueMachine
      */
     private KvQuery withinLog(KvQuery query) {
         if (query instanceof KvQuery.ChangesWithExpiry expiring) {
-            return new KvQuery.ChangesWithExpiry(withinGeneration(expiring.changes()));
+            return new KvQuery.ChangesWithExpiry(withinGeneration(expiring.changes()), expiring.maxBytes());
         } else if (query instanceof KvQuery.ChangesInGeneration asked) {
             return withinGeneration(asked);
         }

@@ -63,9 +63,9 @@ final class KvQueries {
                 KvQuery.Sized sized = (KvQuery.Sized) query;
                 yield page(sized.scan(), Math.min(sized.maxBytes(), KvQuery.Sized.MAX_BYTES));
             }
-            case CHANGES -> changes(new KvQuery.ChangesInGeneration((KvQuery.Changes) query, 0), KvReply::ofChanges);
-            case CHANGES_IN_GENERATION -> changes((KvQuery.ChangesInGeneration) query, KvReply::ofChanges);
-            case CHANGES_WITH_EXPIRY -> changes(((KvQuery.ChangesWithExpiry) query).changes(), this::withExpiries);
+            case CHANGES -> changes(new KvQuery.ChangesInGeneration((KvQuery.Changes) query, 0));
+            case CHANGES_IN_GENERATION -> changes((KvQuery.ChangesInGeneration) query);
+            case CHANGES_WITH_EXPIRY -> changesWithExpiry((KvQuery.ChangesWithExpiry) query);
         };
     }
 
@@ -121,7 +121,17 @@ final class KvQueries {
         return new Page(page, Optional.empty());
     }
 
-    private byte[] changes(KvQuery.ChangesInGeneration asked, Function<KvReply.Changes, KvReply> reply) {
+    private byte[] changes(KvQuery.ChangesInGeneration asked) {
+        return changes(asked, limit(asked.changes().limit()), KvQuery.Scan.MAX_BYTES, KvReply::ofChanges);
+    }
+
+    private byte[] changesWithExpiry(KvQuery.ChangesWithExpiry query) {
+        int limit = Math.min(query.changes().changes().limit(), KvQuery.ChangesWithExpiry.MAX_CHANGES);
+        return changes(query.changes(), limit, Math.min(query.maxBytes(), KvQuery.Sized.MAX_BYTES), this::withExpiries);
+    }
+
+    private byte[] changes(
+            KvQuery.ChangesInGeneration asked, int limit, int maxBytes, Function<KvReply.Changes, KvReply> reply) {
         KvQuery.Changes query = asked.changes();
         Status fault = query.fault();
         if (fault != Status.OK) {
@@ -129,7 +139,7 @@ final class KvQueries {
         }
         KvReply.Changes page = changeLog
                 .find(query)
-                .flatMap(changes -> firstPage(changes, query))
+                .flatMap(changes -> firstPage(changes, query, limit, maxBytes))
                 .orElseGet(() -> presentPairs(query));
         return reply.apply(
                         new KvReply.Changes(page.changes(), page.next(), page.gap(), page.more(), asked.generation()))
@@ -138,14 +148,15 @@ final class KvQueries {
 
     private KvReply withExpiries(KvReply.Changes page) {
         List<OptionalLong> ttlMillis = page.changes().stream()
-                .map(change -> Expiries.ttlOf(expiries, change.key(), now))
+                .map(change -> page.more() && pairs.find(change.key()) == null
+                        ? KvReply.ExpiringChanges.GONE
+                        : Expiries.ttlOf(expiries, change.key(), now))
                 .toList();
         return KvReply.ofExpiringChanges(new KvReply.ExpiringChanges(page, ttlMillis));
     }
 
     /** Returns as many changes as fit into a reply; empty if those of the first entry do not fit. */
-    private Optional<KvReply.Changes> firstPage(List<Change> changes, KvQuery.Changes query) {
-        int limit = limit(query.limit());
+    private Optional<KvReply.Changes> firstPage(List<Change> changes, KvQuery.Changes query, int limit, int maxBytes) {
         int count = 0;
         long bytes = 0;
         while (count < changes.size()) {
@@ -153,11 +164,11 @@ final class KvQueries {
             for (Change change : changes.subList(count, end)) {
                 bytes += change.bytes();
             }
-            if (count > 0 && (end > limit || bytes > KvQuery.Scan.MAX_BYTES)) {
+            if (count > 0 && (end > limit || bytes > maxBytes)) {
                 long next = changes.get(count - 1).index();
                 return Optional.of(new KvReply.Changes(changes.subList(0, count), next, false, true));
             }
-            if (end > MAX_ENTRY_CHANGES || bytes > MAX_ENTRY_BYTES) {
+            if (end > Math.max(limit, MAX_ENTRY_CHANGES) || bytes > MAX_ENTRY_BYTES) {
                 return Optional.empty();
             }
             count = end;

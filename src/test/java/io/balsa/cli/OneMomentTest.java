@@ -28,15 +28,33 @@ final class OneMomentTest {
     }
 
     @Test
-    void anOlderClusterExportsChangedKeysOnlyIfTheirExpiriesMayBeLost() {
-        ClientProcess older = new ClientProcess(busy(FormatLevel.SEVENTH));
+    void anOlderClusterExportsWhileClientsWrite() {
+        Result result = new ClientProcess(busy(FormatLevel.SEVENTH)).run("export");
 
-        Result refused = older.run("export");
+        assertThat(result.code()).isZero();
+        assertThat(balances(result)).hasSize(2).containsOnly(balances(result).get(0));
+        assertThat(result.text()).doesNotContain("knowsExpiries");
+    }
 
-        assertThat(refused.code()).isEqualTo(7);
-        assertThat(refused.out()).isEmpty();
-        assertThat(refused.err()).contains("stop the writers");
-        assertThat(older.run("export", "--without-expiries").text()).contains("\"knowsExpiries\":false");
+    @Test
+    void changesThatExceedTheBufferStillCorrectThePages() {
+        InMemoryCluster cluster = busy(FormatLevel.NEWEST);
+        cluster.maxCommandBytes = 1_000_000;
+        Runnable usual = cluster.beforeQuery;
+        String large = "new" + "v".repeat(100_000);
+        cluster.beforeQuery = () -> {
+            usual.run();
+            if (cluster.asked().size() == 4) {
+                IntStream.rangeClosed(1, 50)
+                        .forEach(number ->
+                                cluster.submit(put("m" + number, large).encode()));
+            }
+        };
+
+        String export = new ClientProcess(cluster).run("export").text();
+
+        assertThat(export.lines().filter(line -> line.contains(large)).count()).isEqualTo(50);
+        assertThat(export.lines().filter(line -> line.contains("b-removed"))).isEmpty();
     }
 
     /** The key {@code b-removed} is on the first page, and is gone before the scan ends. */

@@ -12,12 +12,14 @@ import io.balsa.coordination.ConsistentScan.Purpose;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
+import io.balsa.kv.KvReply.Listed;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.ShardSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +27,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy of many pages has the pairs of one moment in each group, although clients write between any two reads. */
 final class ConsistentScanTest {
@@ -44,12 +50,22 @@ final class ConsistentScanTest {
         }
 
         void put(String key, long ttlMillis) {
-            String value = "v" + index;
+            put(key, "v" + index, ttlMillis);
+        }
+
+        void put(String key, String value, long ttlMillis) {
             model.put(key, value + "/" + ttlMillis);
             apply(
                     ttlMillis == 0
                             ? new KvCommand.Put(bytes(key), bytes(value))
                             : new KvCommand.PutExpiring(bytes(key), ttlMillis, bytes(value)));
+        }
+
+        void putTogether(String value, String... keys) {
+            List<KvCommand> writes = Stream.of(keys)
+                    .<KvCommand>map(key -> new KvCommand.Put(bytes(key), bytes(value)))
+                    .toList();
+            apply(new KvCommand.Transaction(List.of(), writes));
         }
 
         void remove(String key) {
@@ -67,7 +83,7 @@ final class ConsistentScanTest {
 
         @Override
         public CompletionStage<Applied> ask(byte[] query) {
-            queries++;
+            assertThat(++queries).as("queries").isLessThan(2000);
             beforeQuery.accept(this);
             return CompletableFuture.completedFuture(new Applied(index, machine.query(query)));
         }
@@ -107,13 +123,12 @@ final class ConsistentScanTest {
     void aLimitIsReachedAlthoughKeysThatWereReadAreRemoved() {
         Store store = filled(PerShard.single(newest())).get(0);
         store.beforeQuery = own -> own.remove(own.model.firstKey());
+        int twoPages = 2 * KvQuery.Scan.MAX_PAIRS;
 
-        Map<String, String> copy = copy(scan(PerShard.single(store), Purpose.LIST, KvQuery.Scan.MAX_PAIRS));
+        Map<String, String> copy = copy(scan(PerShard.single(store), Purpose.LIST, twoPages));
 
-        assertThat(copy.keySet().stream().limit(KvQuery.Scan.MAX_PAIRS))
-                .isEqualTo(store.model.keySet().stream()
-                        .limit(KvQuery.Scan.MAX_PAIRS)
-                        .toList());
+        assertThat(copy.keySet().stream().limit(twoPages))
+                .isEqualTo(store.model.keySet().stream().limit(twoPages).toList());
     }
 
     @Test
@@ -151,16 +166,123 @@ final class ConsistentScanTest {
                 .hasMessageContaining("change faster");
     }
 
-    @Test
-    void belowTheEighthLevelOnlyTheExpiriesOfChangedKeysAreUnknown() {
-        Store store = filled(PerShard.single(new Store(FormatLevel.SEVENTH))).get(0);
+    @ParameterizedTest
+    @ValueSource(ints = {FormatLevel.FIFTH, FormatLevel.SEVENTH})
+    void anOlderClusterIsAskedWhenEachWrittenKeyExpires(int level) {
+        Store store = filled(PerShard.single(new Store(level))).get(0);
+        store.beforeQuery =
+                own -> IntStream.range(0, 40).forEach(number -> own.put(key(number), "new", number * 1000L));
+
         assertThat(parts(scan(PerShard.single(store), Purpose.EXPORT, Long.MAX_VALUE)))
                 .allMatch(Part::knowsExpiries);
+        assertThat(copy(scan(PerShard.single(store), Purpose.EXPORT, Long.MAX_VALUE)))
+                .isEqualTo(store.model);
+    }
 
-        store.beforeQuery = own -> own.put(key(0), 1000);
+    /** Each value fills a page of changes, and is replaced by another key before the scan has read its change. */
+    @ParameterizedTest
+    @ValueSource(ints = {FormatLevel.SEVENTH, FormatLevel.EIGHTH})
+    void aKeyThatVanishesBeforeItsExpiryIsReadDoesNotStayForEver(int level) {
+        Store store = filled(PerShard.single(new Store(level))).get(0);
+        String value = "v".repeat(level == FormatLevel.EIGHTH ? 600_000 : 30_000);
+        store.beforeQuery = own -> {
+            if (own.queries > 3 && own.queries < 14) {
+                own.put("a" + own.queries, value, 1000);
+                own.remove("a" + (own.queries - 1));
+            }
+        };
 
-        assertThat(parts(scan(PerShard.single(store), Purpose.EXPORT, Long.MAX_VALUE)))
-                .allMatch(part -> part.knowsExpiries() != part.isLast());
+        Map<String, String> copy = copy(scan(PerShard.single(store), Purpose.EXPORT, Long.MAX_VALUE));
+
+        assertThat(copy.values().stream().filter(text -> text.startsWith(value)).map(text -> text.split("/")[1]))
+                .containsExactly("1000");
+    }
+
+    /** The second shard waits for 100 pages of the first, while writes outside the prefix fill its log of changes. */
+    @Test
+    void aShardThatWaitsForAnotherKeepsUpWithItsChanges() {
+        PerShard<Store> stores = PerShard.of(new ShardSet("a", 2, 3), group -> new Store(FormatLevel.SIXTH));
+        for (int shard = 0; shard < 2; shard++) {
+            Store own = stores.get(shard);
+            String tenant = "k" + shard;
+            IntStream.range(0, KEYS)
+                    .mapToObj(number -> tenant + number)
+                    .filter(key -> stores.ofName(bytes(key)).equals(own))
+                    .limit(100)
+                    .forEach(key -> own.put(key, "v".repeat(30_000), 0));
+            own.beforeQuery = any -> stores.all().forEach(store -> store.put("other", "v".repeat(128 * 1024), 0));
+        }
+
+        List<Part> parts =
+                parts(new ConsistentScan(stores.map(ConsistentScan.Group.class::cast), bytes("k"), Purpose.LIST));
+
+        assertThat(parts.stream().filter(Part::startsOver)).isEmpty();
+        assertThat(parts.stream().mapToInt(part -> part.pairs().size()).sum()).isEqualTo(200);
+    }
+
+    /** Only the large pages of level 8 hold more than one of these transactions. */
+    @ParameterizedTest
+    @CsvSource({"7, 1", "7, 2", "8, 16"})
+    void itEndsBesideWritersOfLargeValues(int level, int writers) {
+        Store store = filled(PerShard.single(new Store(level))).get(0);
+        store.beforeQuery = own -> IntStream.range(0, writers)
+                .forEach(writer -> own.putTogether(own.index + "v".repeat(16 * 1024), "a", "z"));
+
+        NavigableMap<byte[], byte[]> copy = KeyClient.copy(scan(PerShard.single(store), Purpose.WATCH, Long.MAX_VALUE))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(copy.size()).isEqualTo(KEYS + 2);
+        assertThat(copy.get(bytes("a"))).isEqualTo(copy.get(bytes("z")));
+    }
+
+    /** The pages of the shards are read ahead, so a correction may come before the pair that it replaces. */
+    @Test
+    void aCorrectionOutlastsAPairThatComesLater() {
+        PerShard<Store> stores = PerShard.of(new ShardSet("a", 3, 3), group -> newest());
+        IntStream.range(0, 12_000).mapToObj(ConsistentScanTest::key).forEach(key -> stores.ofName(bytes(key))
+                .put(key, 0));
+        stores.all()
+                .forEach(store -> store.beforeQuery = own -> {
+                    if (own.queries == 6) {
+                        List.copyOf(own.model.keySet()).forEach(key -> own.put(key, "new", 0));
+                    }
+                });
+
+        NavigableMap<byte[], byte[]> copy = KeyClient.copy(scan(stores, Purpose.LIST, Long.MAX_VALUE))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(copy.values().stream().map(ConsistentScanTest::text).distinct())
+                .containsExactly("new");
+    }
+
+    @Test
+    void oneQueryServesALimitThatFitsIntoOnePage() {
+        Store store = filled(PerShard.single(newest())).get(0);
+        store.beforeQuery = Store::forgetChanges;
+
+        assertThat(copy(scan(PerShard.single(store), Purpose.LIST, 1))).containsKey(key(0));
+        assertThat(store.queries).isOne();
+    }
+
+    @Test
+    void changesArePassedOnPageByPageUnlessALaterPageHasTheirKeys() {
+        Store store = newest();
+        IntStream.range(0, 12_000).forEach(number -> store.put(key(number), 0));
+        store.beforeQuery = own -> {
+            if (own.queries == 4) {
+                IntStream.range(0, 40).forEach(number -> own.put(key(number), "v".repeat(100_000), 0));
+                own.put("z", 0);
+            }
+        };
+
+        List<Integer> counts = parts(scan(PerShard.single(store), Purpose.LIST, Long.MAX_VALUE)).stream()
+                .map(part -> part.corrections().size())
+                .filter(count -> count > 0)
+                .toList();
+
+        assertThat(counts).containsExactly(10, 10, 10, 10);
     }
 
     private static Store newest() {
@@ -187,17 +309,22 @@ final class ConsistentScanTest {
 
     private static Map<String, String> copy(ConsistentScan scan) {
         Map<String, String> copy = new TreeMap<>();
+        Map<String, Optional<Listed>> corrections = new TreeMap<>();
         for (Part part : parts(scan)) {
             if (part.startsOver()) {
                 copy.clear();
+                corrections.clear();
             }
-            part.pairs()
-                    .forEach(pair -> copy.put(
-                            text(pair.key()),
-                            text(pair.value()) + "/" + pair.ttlMillis().orElse(0)));
-            part.removed().forEach(key -> copy.remove(text(key)));
+            part.pairs().forEach(pair -> copy.put(text(pair.key()), text(pair)));
+            part.corrections().forEach(correction -> corrections.put(text(correction.key()), correction.pair()));
         }
+        corrections.forEach((key, pair) -> copy.compute(
+                key, (same, old) -> pair.map(ConsistentScanTest::text).orElse(null)));
         return copy;
+    }
+
+    private static String text(Listed pair) {
+        return text(pair.value()) + "/" + pair.ttlMillis().orElse(0);
     }
 
     private static String key(int number) {

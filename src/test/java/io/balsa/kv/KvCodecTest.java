@@ -54,7 +54,7 @@ final class KvCodecTest {
             new KvQuery.Sized(new KvQuery.ScanWithExpiry(KvQuery.Scan.of(KEY), 5), 9),
             new KvQuery.Changes(KEY, false, -1, 17),
             new KvQuery.ChangesInGeneration(new KvQuery.Changes(KEY, true, 5, 17), 7),
-            new KvQuery.ChangesWithExpiry(new KvQuery.ChangesInGeneration(new KvQuery.Changes(KEY, true, 5, 17), 7)),
+            new KvQuery.ChangesWithExpiry(new KvQuery.ChangesInGeneration(new KvQuery.Changes(KEY, true, 5, 17), 7), 9),
             new KvQuery.Changes(new byte[0], true, Long.MAX_VALUE, 1));
 
     @Test

@@ -153,13 +153,8 @@ public final class Export {
         if (!knowsExpiries && needsExpiries) {
             throw new Failure(
                     ClientExitCode.UNSAFE,
-                    part.isLast()
-                            ? "keys were written during the export, and below format level 8 this cluster cannot say"
-                                    + " which of them expire"
-                            : "this cluster is below format level 5, and cannot say which keys expire",
-                    (part.isLast() ? "stop the writers, or " : "")
-                            + "upgrade all nodes; or give --without-expiries, and an import makes those keys stay for"
-                            + " ever");
+                    "this cluster is below format level 5, and cannot say which keys expire",
+                    "upgrade all nodes; or give --without-expiries, and an import makes all keys stay for ever");
         }
     }
 

@@ -8,16 +8,17 @@ import io.balsa.kv.KvReply.Listed;
 import io.balsa.model.Advice;
 import io.balsa.show.Output;
 import io.balsa.threads.Waits;
-import java.util.Arrays;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The result of a {@link ConsistentScan}, for a thread that waits. A large one is kept in a temporary file. */
 @InternalApi
 public final class KeyCopy implements AutoCloseable {
-    private final Set<byte[]> removed = new TreeSet<>(Arrays::compareUnsigned);
+    /** No pair has this time to live, so it marks a removed key. */
+    private static final OptionalLong REMOVED = OptionalLong.of(Long.MIN_VALUE);
+
     private SortedFile pairs = new SortedFile(SortedFile.BUFFER_BYTES);
+    private SortedFile corrections = new SortedFile(SortedFile.BUFFER_BYTES);
 
     private KeyCopy() {}
 
@@ -47,12 +48,17 @@ public final class KeyCopy implements AutoCloseable {
             part = next(scan);
             onPart.accept(part);
             if (part.startsOver()) {
-                pairs.close();
+                close();
                 pairs = new SortedFile(SortedFile.BUFFER_BYTES);
+                corrections = new SortedFile(SortedFile.BUFFER_BYTES);
             }
             part.pairs().forEach(pairs::add);
-            removed.addAll(part.removed());
+            for (ConsistentScan.Correction correction : part.corrections()) {
+                corrections.add(
+                        correction.pair().orElseGet(() -> new Listed(correction.key(), new byte[0], 0, REMOVED)));
+            }
         } while (!part.isLast());
+        corrections.forEach(pairs::add);
     }
 
     private static ConsistentScan.Part next(ConsistentScan scan) {
@@ -67,7 +73,7 @@ public final class KeyCopy implements AutoCloseable {
     /** Passes all pairs to the action, in the order of their keys. */
     public void forEach(Consumer<Listed> action) {
         pairs.forEach(pair -> {
-            if (!removed.contains(pair.key())) {
+            if (!pair.ttlMillis().equals(REMOVED)) {
                 action.accept(pair);
             }
         });
@@ -75,6 +81,10 @@ public final class KeyCopy implements AutoCloseable {
 
     @Override
     public void close() {
-        pairs.close();
+        try {
+            pairs.close();
+        } finally {
+            corrections.close();
+        }
     }
 }
