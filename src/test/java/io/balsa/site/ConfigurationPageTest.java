@@ -43,9 +43,10 @@ final class ConfigurationPageTest {
               property, which overrides the file. A file can also use any variable, as in
               `raft.data-dir = ${?DATA}`. A node in your program reads only its `Config`, unless
               [Spring](spring.md) starts it. [Clients](client.md#addresses-and-settings) read variables too.
-            - **Mistakes:** an unknown key under `raft`, or a value outside its range, is an error. A setting that has
-              no effect, such as one outside `raft { }`, causes a warning. If that setting was meant to turn on tokens
-              or TLS, a node refuses the file, unless it runs your own state machine.
+            - **Mistakes:** an unknown key under `raft`, a value outside its range, or a node's duration without a
+              unit is an error; in code, a number means milliseconds. A setting that has no effect causes a warning.
+              A node refuses one outside `raft { }` if it would use the default instead, unless it runs your own state
+              machine.
             - **To check a file,** run `bin/node.sh CONF --check`. `--print-config` prints each key and where it is set.
 
             ## `raft`
