@@ -184,6 +184,8 @@ final class LogToolsTest {
         }
         assertThat(contents()).usingRecursiveComparison().isEqualTo(before);
 
+        assertThat(run("--config", conf.toString(), "recover", "--dry-run").text())
+                .containsPattern("lost +the log ends at \\(2@2\\) and lacks entry \\(3@2\\)");
         assertThat(run("--config", conf.toString(), "recover", "--i-accept-data-loss")
                         .err())
                 .contains("warning: the disk has lost committed entries of main: the log ends at (2@2)");

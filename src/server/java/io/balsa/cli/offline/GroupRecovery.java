@@ -140,7 +140,7 @@ final class GroupRecovery {
                 .row(
                         "known committed",
                         "up to " + found.knownCommitted() + "; all later entries will count as committed too")
-                .row("lost", "entries that other nodes had acknowledged and this disk does not have")
+                .row("lost", loss.orElse("entries that other nodes had acknowledged and this disk does not have"))
                 .row(
                         "torn tail",
                         found.tornTail().map(tail -> "cut at " + tail.file()).orElse("none"))
