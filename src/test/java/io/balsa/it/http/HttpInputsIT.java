@@ -49,6 +49,7 @@ final class HttpInputsIT {
             "GET maxAge", "&consistency=stale",
             "POST maxAge", "&consistency=stale",
             "GET maxAgeMs", "&consistency=stale",
+            "GET skip", "&session=1",
             "PUT permits", "&limit=" + Integer.MAX_VALUE);
 
     @TempDir
