@@ -60,7 +60,7 @@ data:
       discovery.address = "balsa-{n}.balsa."${namespace}".svc.cluster.local:7051"
       http.host = "0.0.0.0"
       http.port = 8051
-      http.anybody-on-the-network-may-do-anything = on
+      anybody-on-the-network-may-do-anything = on
     }
 ---
 # A pod reads replicas and whether its namespace is deleted, and deletes an outdated pod that holds a rollout up.
@@ -146,7 +146,7 @@ spec:
             discovery.address = "balsa-{n}.balsa."${namespace}".svc.cluster.local:7051"
             http.host = "0.0.0.0"
             http.port = 8051
-            http.anybody-on-the-network-may-do-anything = on
+            anybody-on-the-network-may-do-anything = on
           }
         kubectl.kubernetes.io/default-container: balsa
         prometheus.io/port: "8051"

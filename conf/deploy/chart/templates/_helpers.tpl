@@ -33,7 +33,7 @@ raft {
   tls.enabled = on
   http.tls = on
   {{- else }}
-  http.anybody-on-the-network-may-do-anything = on
+  anybody-on-the-network-may-do-anything = on
   {{- end }}
   {{- if .Values.tokenSecret }}
   http.token-file = "/etc/balsa-tokens/tokens"

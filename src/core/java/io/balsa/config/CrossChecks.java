@@ -57,7 +57,7 @@ final class CrossChecks {
                     "raft.http.host",
                     "lets everybody on the network write and change the members. Name a raft.http.token-file, or set"
                             + " raft.http.tls = on, or"
-                            + " raft.http.anybody-on-the-network-may-do-anything = on if that is what you want");
+                            + " raft.anybody-on-the-network-may-do-anything = on if that is what you want");
         }
         if (access.readers() && !access.asks() && configReader.usable("raft.http.protect-reads")) {
             configReader.reject("raft.http.protect-reads", "needs a raft.http.token-file, or raft.http.tls = on");

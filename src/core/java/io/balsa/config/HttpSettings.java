@@ -74,7 +74,7 @@ public record HttpSettings(
      * @param tokens {@code raft.http.token-file}: the file with tokens and roles, if there is one
      * @param reload {@code raft.http.token-reload-interval}: shortest interval between two checks of that file
      * @param readers {@code raft.http.protect-reads}: whether reads need authentication too
-     * @param anybody {@code raft.http.anybody-on-the-network-may-do-anything}
+     * @param anybody {@code raft.anybody-on-the-network-may-do-anything}
      */
     @InternalApi
     public record Access(boolean tls, Optional<Path> tokens, Duration reload, boolean readers, boolean anybody) {

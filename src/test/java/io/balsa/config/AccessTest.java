@@ -41,7 +41,7 @@ final class AccessTest {
         assertThat(node(line + "raft.http.token-file = t").http().access().asks())
                 .isTrue();
         assertThat(node(line + "raft.http.tls = on").http().access().asks()).isTrue();
-        assertThat(node(line + "raft.http.anybody-on-the-network-may-do-anything = on")
+        assertThat(node(line + "raft.anybody-on-the-network-may-do-anything = on")
                         .http()
                         .access()
                         .asks())

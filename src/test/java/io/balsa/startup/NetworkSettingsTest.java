@@ -25,7 +25,7 @@ final class NetworkSettingsTest {
 
     @Test
     void httpNeedsAnAddressOfThisMachineToo() {
-        NodeConfig node = node(NODE + "raft.http { host = 198.51.100.7, anybody-on-the-network-may-do-anything = on }");
+        NodeConfig node = node(NODE + "raft { http.host = 198.51.100.7, anybody-on-the-network-may-do-anything = on }");
 
         assertThat(NetworkSettings.ofNode(node, false, Duration.ZERO).isEmpty()).isFalse();
         assertThatThrownBy(() -> NetworkSettings.ofNode(node, true, Duration.ZERO))

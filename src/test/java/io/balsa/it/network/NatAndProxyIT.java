@@ -54,7 +54,7 @@ final class NatAndProxyIT {
     private static final int PROGRESS = 10;
 
     private static final String HTTP =
-            "raft.http { host = \"0.0.0.0\", anybody-on-the-network-may-do-anything = on }\n";
+            "raft { http.host = \"0.0.0.0\", anybody-on-the-network-may-do-anything = on }\n";
 
     /** The defaults are those of Debian's {@code /etc/haproxy/haproxy.cfg}, without its log and its error pages. */
     private static final String HAPROXY = """
