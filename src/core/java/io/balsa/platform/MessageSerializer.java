@@ -25,8 +25,8 @@ public final class MessageSerializer extends PekkoInternals.Jackson implements B
     /** The package of all messages. They are sealed, so no class elsewhere is one. */
     private static final String MESSAGES = "io.balsa.protocol.";
 
-    /** The name of the settings for reading them, in {@code pekko.serialization.jackson}. */
-    private static final String SETTINGS = "balsa-messages";
+    /** The name of the serializer that reads them, in {@code pekko.actor.serialization-identifiers}. */
+    private static final String STRICT = "balsa-messages";
 
     /** A little more than the depth of any message. */
     private static final int DEEPEST = 32;
@@ -39,7 +39,7 @@ public final class MessageSerializer extends PekkoInternals.Jackson implements B
     public MessageSerializer(ExtendedActorSystem system, String binding) {
         super(system, binding, JacksonObjectMapperProvider.get(system).getOrCreate(binding, format(binding)));
         ObjectMapper own = JacksonObjectMapperProvider.get(system).create(binding, format(binding));
-        strict = new PekkoInternals.Jackson(system, SETTINGS, makeStrict(own));
+        strict = new PekkoInternals.Jackson(system, STRICT, makeStrict(own));
         frequent = new FrequentMessages(mapper(), own);
         compresses = !JacksonObjectMapperProvider.configForBinding(
                         binding, system.settings().config())
@@ -69,7 +69,9 @@ public final class MessageSerializer extends PekkoInternals.Jackson implements B
 
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
-        return manifest.startsWith(MESSAGES) ? strict.fromBinary(bytes, manifest) : super.fromBinary(bytes, manifest);
+        return manifest.startsWith(MESSAGES)
+                ? strict.fromBinary(CompressedMessages.limited(bytes), manifest)
+                : super.fromBinary(bytes, manifest);
     }
 
     @Override

@@ -81,7 +81,7 @@ final class SharedSerializersTest {
 
         assertThatThrownBy(() -> read(SHARED, id, empty, type)).hasMessageContaining("FAIL_ON_NULL");
         assertThatThrownBy(() -> read(SHARED, id, deep, type)).hasMessageContaining("nesting depth");
-        assertThatThrownBy(() -> read(SHARED, id, large, type)).hasMessageContaining("max-decompressed-size");
+        assertThatThrownBy(() -> read(SHARED, id, large, type)).hasMessageContaining("more than 16 MiB");
     }
 
     @Test
@@ -91,8 +91,7 @@ final class SharedSerializersTest {
         Config own = ConfigFactory.parseMap(Map.of(RequiredPekkoEntries.JACKSON_MODULES, modules))
                 .withFallback(APPLICATION);
 
-        assertThat(PekkoSettings.complete(own).getObject(JACKSON).withoutKey("balsa-messages"))
-                .isEqualTo(own.getObject(JACKSON));
+        assertThat(PekkoSettings.complete(own).getObject(JACKSON)).isEqualTo(own.getObject(JACKSON));
     }
 
     private static Serialization of(ActorTestKit kit) {

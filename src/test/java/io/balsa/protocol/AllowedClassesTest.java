@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.ObjectOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,17 +62,30 @@ final class AllowedClassesTest {
         assertThatThrownBy(() -> WIRE.deserialize(sent, format, name).get()).hasMessageContaining(name);
     }
 
+    /** Pekko's own limit is off here, as in the versions that have none. */
     @Test
     void aFewCompressedBytesCannotFillTheHeap() throws Exception {
-        int format = WIRE.serializerFor(Hello.class).identifier();
+        byte[] large = gzip(new byte[17 << 20]);
+        byte[] largeLz4 =
+                ByteBuffer.allocate(16).putInt(0x87d96df6).putInt(17 << 20).array();
+
+        assertThatThrownBy(() -> readHello(large)).hasMessageContaining("more than 16 MiB");
+        assertThatThrownBy(() -> readHello(largeLz4)).hasMessageContaining("more than 16 MiB");
+        assertThatThrownBy(() -> readHello(gzip(largeLz4))).hasMessageContaining("more than 16 MiB");
+        assertThatThrownBy(() -> readHello(gzip(large))).hasMessageContaining("compressed twice");
+    }
+
+    private static Object readHello(byte[] bytes) throws IOException {
+        return WIRE.deserialize(bytes, WIRE.serializerFor(Hello.class).identifier(), Hello.class.getName())
+                .get();
+    }
+
+    private static byte[] gzip(byte[] bytes) throws IOException {
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(sent)) {
-            out.write(new byte[17 << 20]);
+            out.write(bytes);
         }
-
-        assertThatThrownBy(() -> WIRE.deserialize(sent.toByteArray(), format, Hello.class.getName())
-                        .get())
-                .hasMessageContaining("max-decompressed-size");
+        return sent.toByteArray();
     }
 
     @Test
