@@ -10,6 +10,7 @@ import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
 import io.balsa.client.Shards;
 import io.balsa.config.BadConfigException;
+import io.balsa.config.ConfigWarnings;
 import io.balsa.config.NodeConfig;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
@@ -87,7 +88,8 @@ public final class Raft implements BalsaClient, AutoCloseable {
      * @param config the settings of {@code reference.conf}, of which at least {@code raft.cluster-id}, {@code
      *     raft.node-id} and {@code raft.peers} must be given
      * @param machine the state machine, with nothing applied to it yet
-     * @throws io.balsa.config.BadConfigException listing all problems
+     * @throws io.balsa.config.BadConfigException listing all problems, or when other hosts could reach the server and
+     *     it has no protection, such as {@code raft.tls.secret-file}
      * @throws io.balsa.config.host.MissingAddressException when this host does not have the address that
      *     {@code raft.peers} assigns to the node, or cannot resolve its name, within 30 seconds
      * @throws io.balsa.config.system.IncompatibleLibrariesException when a library on the class path is incompatible
@@ -134,6 +136,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
                 .forEach(key -> QueuedLogger.of(Raft.class)
                         .warn("{} is ignored, because this program passes other state machines to its node", key));
         Optional<HttpProvider> http = http(node);
+        NetworkSettings.requireProtection(node, http.isPresent(), ConfigWarnings::log);
         Config network = NetworkSettings.ofNode(node, http.isPresent(), ListeningAddress.TIMEOUT);
         Environment environment = Environment.production(node.settings(), CoordinationMachines.beside(machine))
                 .withWallClock(wallMillis);

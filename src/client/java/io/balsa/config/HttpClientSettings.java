@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
 import io.balsa.InternalApi;
+import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardSet;
 import io.balsa.tls.ClientCredentials;
@@ -39,12 +40,14 @@ public record HttpClientSettings(
     static final String ENDPOINTS = "raft.client.endpoints";
     private static final String TOKEN = "raft.client.token";
     private static final String TOKEN_FILE = "raft.client.token-file";
+    static final String OPT_OUT = "raft.anybody-on-the-network-may-do-anything";
     private static final String SOURCE = "configuration";
 
     /** What a client needs of {@code reference.conf}, which {@code balsa-client} lacks. A test compares the two. */
     static final Config DEFAULTS = ConfigFactory.parseMap(
             Map.ofEntries(
                     Map.entry(ENDPOINTS, List.of()),
+                    Map.entry(OPT_OUT, "off"),
                     Map.entry(TOKEN, ""),
                     Map.entry(TOKEN_FILE, ""),
                     Map.entry("raft.client.timeout", "5 s"),
@@ -150,13 +153,12 @@ public record HttpClientSettings(
     static void check(ConfigReader reader) {
         endpoints(reader);
         token(reader);
+        reader.read(OPT_OUT, ValueType.SWITCH);
     }
 
     private static HttpClientSettings read(ConfigReader reader, List<HttpEndpoint> endpoints) {
         reportUnknownKeys(reader);
-        if (endpoints.stream().map(HttpEndpoint::secure).distinct().count() > 1) {
-            reader.addProblem(ENDPOINTS, endpoints + " has both http:// and https://; use one of them for all");
-        }
+        checkEncryption(reader, endpoints);
         String clusterId = name(reader, "raft.cluster-id");
         String group = name(reader, "raft.group");
         ClientSettings client = new ClientSettingsReader(reader).read();
@@ -177,6 +179,25 @@ public record HttpClientSettings(
                     new ClientCredentials(sources, secure));
         } catch (UnusableFileException unusable) {
             throw BadConfigException.of(reader.config().getValue(unusable.key()).origin(), unusable.getMessage());
+        }
+    }
+
+    /** A client follows no redirect and learns no further address, so its token goes only to these endpoints. */
+    private static void checkEncryption(ConfigReader reader, List<HttpEndpoint> endpoints) {
+        if (endpoints.stream().map(HttpEndpoint::secure).distinct().count() > 1) {
+            reader.addProblem(ENDPOINTS, endpoints + " has both http:// and https://; use one of them for all");
+        }
+        String key = reader.read(TOKEN, ValueType.TEXT).isBlank() ? TOKEN_FILE : TOKEN;
+        if (!reader.read(OPT_OUT, ValueType.SWITCH)
+                && !reader.read(key, ValueType.TEXT).isBlank()) {
+            endpoints.stream()
+                    .filter(endpoint -> !endpoint.secure() && !HostName.isLoopback(endpoint.host()))
+                    .findFirst()
+                    .ifPresent(plain -> reader.addProblem(
+                            key,
+                            key + "  is not sent to " + plain + ", because it would cross the network unencrypted. Use"
+                                    + " https://, or set " + OPT_OUT + " = on (" + ConfigReader.variable(OPT_OUT)
+                                    + ")"));
         }
     }
 

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * The settings that a program's client takes from outside the program. An environment variable overrides a system
  * property.
  *
- * <p>Only the keys of {@code raft.client} are read, without the endpoints. A program may have inherited the variables
+ * <p>Only the keys of {@code raft.client} are read, without the endpoints, and the opt-out of protection.
+ * A program may have inherited the variables
  * of a node, or have some of its own that begin with {@code RAFT_}, and must still reach the nodes that it names. For
  * the same reason, an unusable value causes a warning and not an error.
  */
@@ -33,9 +34,10 @@ public record ProcessSettings(Map<String, String> environment, Properties proper
     private static final String TLS = "raft.tls.";
     private static final String PROPERTIES = "system properties";
 
-    /** The keys that only a client reads. */
+    /** The keys that only a client reads, and the one that lets it send a token over plain HTTP. */
     private static final List<String> OWN = defaultKeys()
-            .filter(key -> key.startsWith(SECTION) && !key.equals(HttpClientSettings.ENDPOINTS))
+            .filter(key -> key.startsWith(SECTION) || key.equals(HttpClientSettings.OPT_OUT))
+            .filter(key -> !key.equals(HttpClientSettings.ENDPOINTS))
             .sorted()
             .toList();
 

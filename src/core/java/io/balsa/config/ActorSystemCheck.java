@@ -6,6 +6,7 @@ import io.balsa.config.system.IncompatibleLibrariesException;
 import io.balsa.model.PeerAddress;
 import io.balsa.platform.PekkoVersions;
 import io.balsa.threads.QueuedLogger;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,10 +50,11 @@ public final class ActorSystemCheck {
      *
      * @param system the whole configuration of the actor system
      * @param self the address of the node's actor, with host and port if the actor system has any
+     * @param bound the address at which its port is open, if that is known
      * @throws BadConfigException naming every setting that would cut the node off from others, open it to anyone, or
      *     lose messages
      */
-    public static void requireNode(Settings settings, Config system, String self) {
+    public static void requireNode(Settings settings, Config system, String self, Optional<InetAddress> bound) {
         PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
         ActorSystemCheck check = new ActorSystemCheck(system);
         check.address(settings, self);
@@ -61,6 +63,9 @@ public final class ActorSystemCheck {
         CrossChecks.check(check.configReader, settings);
         check.cluster();
         check.throwIfInvalid(NEXT);
+        String given = system.getString(ARTERY + "bind.hostname");
+        String host = given.isEmpty() ? PeerAddress.parse(self).host() : given;
+        Protection.require(system, bound.map(InetAddress::getHostAddress).orElse(host));
     }
 
     /**

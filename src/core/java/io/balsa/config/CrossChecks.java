@@ -41,26 +41,18 @@ final class CrossChecks {
         if (same && http.enabled()) {
             configReader.reject("raft.http.port", "is the port of the node's own address in raft.peers");
         }
-        CrossChecks.access(configReader, http);
+        CrossChecks.access(configReader, http.access());
         HttpSettings.Limits of = http.limits();
         Value streams = new Value("raft.http.max-event-streams", of.eventStreams());
         Value connections = new Value("raft.http.max-connections", of.connections());
         new CrossChecks(configReader).require(of.eventStreams() <= of.connections(), streams, "at most", connections);
     }
 
-    /** Requires authentication, or an explicit setting, when HTTP is reachable from other machines. */
-    private static void access(ConfigReader configReader, HttpSettings http) {
-        HttpSettings.Access access = http.access();
-        boolean open = !http.isLoopback() && !access.asks() && !access.anybody();
-        if (http.enabled() && open && configReader.usable("raft.http.host", "raft.http.tls", "raft.http.token-file")) {
-            configReader.reject(
-                    "raft.http.host",
-                    "lets everybody on the network write and change the members. Name a raft.http.token-file, or set"
-                            + " raft.http.tls = on, or"
-                            + " raft.anybody-on-the-network-may-do-anything = on if that is what you want");
-        }
-        if (access.readers() && !access.asks() && configReader.usable("raft.http.protect-reads")) {
-            configReader.reject("raft.http.protect-reads", "needs a raft.http.token-file, or raft.http.tls = on");
+    /** Refuses a request to protect reads where no client could authenticate. */
+    private static void access(ConfigReader configReader, HttpSettings.Access access) {
+        String key = "raft.http.protect-reads";
+        if (access.readers() && !access.asks() && configReader.origin(key).isPresent() && configReader.usable(key)) {
+            configReader.reject(key, "needs a raft.tls.secret-file, a raft.http.token-file, or raft.http.tls = on");
         }
     }
 

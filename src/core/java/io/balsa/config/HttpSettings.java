@@ -74,13 +74,13 @@ public record HttpSettings(
      * @param tokens {@code raft.http.token-file}: the file with tokens and roles, if there is one
      * @param reload {@code raft.http.token-reload-interval}: shortest interval between two checks of that file
      * @param readers {@code raft.http.protect-reads}: whether reads need authentication too
-     * @param anybody {@code raft.anybody-on-the-network-may-do-anything}
+     * @param mutualTls whether the nodes' port authenticates its clients
      */
     @InternalApi
-    public record Access(boolean tls, Optional<Path> tokens, Duration reload, boolean readers, boolean anybody) {
-        /** Returns whether clients can authenticate, by certificate or token. */
+    public record Access(boolean tls, Optional<Path> tokens, Duration reload, boolean readers, boolean mutualTls) {
+        /** Returns whether clients must authenticate. HTTP is no way around the protection of the nodes' port. */
         public boolean asks() {
-            return tls || tokens.isPresent();
+            return tls || tokens.isPresent() || mutualTls;
         }
     }
 

@@ -110,7 +110,7 @@ final class SettingsReader {
                 tokens.isEmpty() ? Optional.empty() : Optional.of(file),
                 millis("raft.http.token-reload-interval", 100),
                 configReader.read("raft.http.protect-reads", ValueType.SWITCH),
-                configReader.read("raft.anybody-on-the-network-may-do-anything", ValueType.SWITCH));
+                Protection.isMutualTls(configReader.config()));
     }
 
     /** Checks the settings of TLS, which {@link io.balsa.tls.TlsSettings} reads. */

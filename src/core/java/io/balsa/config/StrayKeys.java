@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 final class StrayKeys {
     /** The settings that protect a node. Their defaults leave it open. */
     private static final Set<String> PROTECTING =
-            Set.of("raft.http.token-file", "raft.http.tls", "raft.http.protect-reads", "raft.tls.enabled");
+            Set.of("raft.http.token-file", "raft.http.tls", "raft.tls.secret-file", "raft.tls.enabled");
 
     private static final Set<String> WITHOUT_DEFAULT = Set.of("raft.cluster-id", "raft.node-id");
     private static final Pattern PEER = Pattern.compile("raft\\.(http\\.)?peers\\.[A-Za-z0-9_-]+");

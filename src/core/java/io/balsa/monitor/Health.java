@@ -177,6 +177,14 @@ public final class Health {
                 .toList();
     }
 
+    /** Returns the alarms without their texts, which may quote an event or name a timer. */
+    public static List<Alarm> namesOnly(Status status) {
+        return status.alarms().stream()
+                .map(alarm -> new Alarm(
+                        alarm.name(), alarm.critical(), "the details need credentials", "run client.sh diagnose"))
+                .toList();
+    }
+
     private static Check replica(Status status) {
         return status.alarms().stream()
                 .filter(alarm -> NOT_SERVING.contains(alarm.name()))

@@ -104,7 +104,8 @@ public record Environment(
             ExtendedActorSystem system = (ExtendedActorSystem) Adapter.toClassic(context.getSystem());
             Address address = system.provider().getDefaultAddress();
             String self = context.getSelf().path().toStringWithAddress(address);
-            ActorSystemCheck.requireNode(settings, system.settings().config(), self);
+            ActorSystemCheck.requireNode(
+                    settings, system.settings().config(), self, PeerPortCheck.boundAddress(system));
             PeerPortCheck.require(system);
         }
 

@@ -55,7 +55,7 @@ public record ListeningAddress(String key, String host, String remedy) {
      * @param peers hosts of the other servers
      */
     public String reachableBy(Collection<String> peers, InetAddress own) {
-        if (!own.isLoopbackAddress() || HostName.isLoopback(host)) {
+        if (!isNameOfLoopback(own)) {
             return host;
         }
         if (areElsewhere(peers)) {
@@ -64,6 +64,17 @@ public record ListeningAddress(String key, String host, String remedy) {
         }
         LOG.info("{}: this node is reached from its own host only, unless {} is set", loopback(own), remedy);
         return host;
+    }
+
+    /** Returns what {@link #reachableBy} would return now, without waiting for the address and without a log line. */
+    String expected(Collection<String> peers) {
+        return Addresses.find(host).filter(this::isNameOfLoopback).isPresent() && areElsewhere(peers)
+                ? Addresses.ALL
+                : host;
+    }
+
+    private boolean isNameOfLoopback(InetAddress own) {
+        return own.isLoopbackAddress() && !HostName.isLoopback(host);
     }
 
     /** Returns whether any peer is on another machine. A peer whose name cannot be resolved yet counts as one. */
@@ -75,7 +86,7 @@ public record ListeningAddress(String key, String host, String remedy) {
 
     /** Logs a warning if the name of this host resolves to loopback, so that other machines cannot connect. */
     public void warnIfLocal(InetAddress own) {
-        if (own.isLoopbackAddress() && !HostName.isLoopback(host)) {
+        if (isNameOfLoopback(own)) {
             LOG.warn("{}: set {} to an address of this host, or to {} for all", loopback(own), remedy, Addresses.ALL);
         }
     }

@@ -5,11 +5,13 @@ import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.PekkoSettings;
+import io.balsa.config.Problem;
+import io.balsa.config.Protection;
 import io.balsa.model.PeerAddress;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Completes the configuration of an actor system by its listening address, which depends on the machine. */
 @InternalApi
@@ -19,6 +21,18 @@ public final class NetworkSettings {
     private static final String BIND_HOST = "pekko.remote.artery.bind.hostname";
 
     private NetworkSettings() {}
+
+    /**
+     * Checks that a node would not serve other hosts without protection. It does not wait for an address.
+     *
+     * @param http whether the node serves HTTP
+     * @param warnings gets what the opt-out permits
+     * @throws io.balsa.config.BadConfigException when it would
+     */
+    public static void requireProtection(NodeConfig node, boolean http, Consumer<Problem> warnings) {
+        String given = node.actorSystemConfig().getString(BIND_HOST);
+        Protection.require(node, () -> given.isEmpty() ? own(node).expected(peers(node)) : given, http, warnings);
+    }
 
     /**
      * Returns the configuration of a node's actor system. Waits until this machine has the configured addresses.
@@ -36,14 +50,8 @@ public final class NetworkSettings {
         Config config = node.actorSystemConfig();
         String given = config.getString(BIND_HOST);
         if (given.isEmpty()) {
-            String host = PeerAddress.parse(node.settings().address()).host();
-            String key = node.settings().membership().discovery().isPresent() ? "raft.discovery.address" : "raft.peers";
-            ListeningAddress listening = new ListeningAddress(key, host, BIND_HOST);
-            InetAddress own = listening.await(timeout);
-            return listeningAt(
-                    config,
-                    listening.reachableBy(
-                            hosts(node.settings().bootstrap().members().values()), own));
+            ListeningAddress listening = own(node);
+            return listeningAt(config, listening.reachableBy(peers(node), listening.await(timeout)));
         }
         new ListeningAddress(BIND_HOST, given, BIND_HOST).await(timeout);
         return config;
@@ -66,6 +74,16 @@ public final class NetworkSettings {
     /** Returns the address at which these servers reach a client with this configuration. */
     public static ReturnAddress returnAddress(Config config, Collection<String> endpoints) {
         return ReturnAddress.of(config.getString(CANONICAL_HOST), hosts(endpoints));
+    }
+
+    private static ListeningAddress own(NodeConfig node) {
+        String key = node.settings().membership().discovery().isPresent() ? "raft.discovery.address" : "raft.peers";
+        return new ListeningAddress(
+                key, PeerAddress.parse(node.settings().address()).host(), BIND_HOST);
+    }
+
+    private static Collection<String> peers(NodeConfig node) {
+        return hosts(node.settings().bootstrap().members().values());
     }
 
     private static Config listeningAt(Config config, String host) {

@@ -2,7 +2,6 @@ package io.balsa.transport;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import com.typesafe.config.Config;
-import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.RateLimitedLogger;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -23,7 +22,6 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.slf4j.Logger;
 
 /**
  * The port of an actor system, and all connections that other processes have opened to it. Limits their number to
@@ -32,7 +30,6 @@ import org.slf4j.Logger;
  */
 final class PeerPort implements Extension {
     private static final Id ID = new Id();
-    private static final Logger LOG = QueuedLogger.of(PeerPort.class);
     private static final String ARTERY = "pekko.remote.artery.";
 
     /**
@@ -103,12 +100,6 @@ final class PeerPort implements Extension {
     /** Records that the port is open. */
     void open(InetSocketAddress at) {
         address = Optional.of(at);
-        if (!encrypted && !at.getAddress().isLoopbackAddress()) {
-            LOG.warn(
-                    "port {} is open without TLS: every process that reaches it can read and change everything. Allow"
-                            + " only nodes and clients to reach it, or set raft.tls.enabled = on",
-                    at.getPort());
-        }
     }
 
     boolean isOpen() {

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
@@ -79,6 +80,11 @@ public final class PeerPortCheck implements ExtensionIdProvider {
      */
     public static void require(ClassicActorSystemProvider system) {
         ID.get(system);
+    }
+
+    /** Returns where the port of an actor system is open; empty if the system has another mailbox for streams. */
+    public static Optional<InetAddress> boundAddress(ActorSystem system) {
+        return PeerPort.of(system).address().map(InetSocketAddress::getAddress);
     }
 
     private static boolean hasPort(ExtendedActorSystem system) {

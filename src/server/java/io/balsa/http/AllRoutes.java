@@ -176,7 +176,13 @@ final class AllRoutes {
         EventListener listener = setup.listener();
         ShardHealth shards =
                 new ShardHealth(setup.shards(), setup.config().http().readyMaxLag());
-        HealthRoutes health = new HealthRoutes(gateway, listener.health(), listener.meters(), setup.view(), shards);
+        HealthRoutes health = new HealthRoutes(
+                gateway,
+                listener.health(),
+                listener.meters(),
+                setup.view(),
+                shards,
+                setup.config().http().access());
         return health.routes(connections::isOverrun).stream();
     }
 

@@ -6,6 +6,7 @@ import io.balsa.config.Problem;
 import io.balsa.config.Settings;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.show.EffectiveConfig;
+import io.balsa.startup.NetworkSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -171,6 +172,7 @@ final class NodeCommand implements Callable<Integer> {
         }
         config.requirePeers();
         config.requireKeys();
+        NetworkSettings.requireProtection(config, config.http().enabled(), this::warn);
         if (!development) {
             NodeStarter.requireDataFolder(config, NodeStarter.file(conf));
         }

@@ -12,6 +12,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.role.Environment;
 import io.balsa.shard.GroupServers;
 import io.balsa.shard.LocalShards;
+import io.balsa.startup.NetworkSettings;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.FolderRefusedException;
@@ -124,6 +125,7 @@ final class NodeStarter {
             NodeConfig config, BiFunction<Behavior<RaftMessage>, LocalShards, Behavior<RaftMessage>> additions) {
         Settings settings = config.settings();
         System.setProperty(NAME_IN_LOG, settings.group() + "/" + settings.nodeId());
+        NetworkSettings.requireProtection(config, config.http().enabled(), ConfigWarnings::log);
         try {
             NodeMachines machines = machines(config);
             machines.requireFolder();

@@ -31,22 +31,28 @@ final class AccessTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.0.0.0", "::", "10.0.0.1", "db1.example", "127.example", "localhost.example"})
-    void elsewhereOneMustSayWhoMayDoWhat(String host) {
-        String line = "raft.http.host = \"" + host + "\"\n";
+    @ValueSource(strings = {"raft.http.token-file = t", "raft.http.tls = on", "raft.tls.enabled = on"})
+    void anyProtectionCoversReadsOverHttpEvenWithTheOptOut(String protection) {
+        HttpSettings.Access access = node(protection + ", raft.anybody-on-the-network-may-do-anything = on")
+                .http()
+                .access();
 
-        assertThatThrownBy(() -> node(line))
-                .isInstanceOf(BadConfigException.class)
-                .hasMessageContainingAll("raft.http.host", "raft.http.token-file", "raft.http.tls");
-        assertThat(node(line + "raft.http.token-file = t").http().access().asks())
-                .isTrue();
-        assertThat(node(line + "raft.http.tls = on").http().access().asks()).isTrue();
-        assertThat(node(line + "raft.anybody-on-the-network-may-do-anything = on")
+        assertThat(access.asks()).isTrue();
+        assertThat(access.readers()).isTrue();
+        assertThat(node(protection + ", raft.http.protect-reads = off")
                         .http()
                         .access()
-                        .asks())
+                        .readers())
                 .isFalse();
-        assertThat(node(line + "raft.http.enabled = off").http().enabled()).isFalse();
+    }
+
+    @Test
+    void theFormerNameOfTheOptOutIsAnErrorThatNamesTheNewOne() {
+        assertThatThrownBy(() -> node("raft.http.anybody-on-the-network-may-do-anything = on"))
+                .hasMessageContaining("Did you mean raft.anybody-on-the-network-may-do-anything?");
+        assertThatThrownBy(() -> NodeConfig.of(
+                        node("").actorSystemConfig(), Map.of("RAFT_HTTP_ANYBODY_ON_THE_NETWORK_MAY_DO_ANYTHING", "on")))
+                .hasMessageContaining("Did you mean RAFT_ANYBODY_ON_THE_NETWORK_MAY_DO_ANYTHING?");
     }
 
     @Test

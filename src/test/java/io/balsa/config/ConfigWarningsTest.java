@@ -33,7 +33,6 @@ final class ConfigWarningsTest {
                 "base { a = 1 }, http = ${base}, http { token-file = ${PATH} }",
                 "http.token_file = tokens",
                 "token-file = tokens",
-                "protect-reads = on",
                 "Raft.http.token-file = tokens",
                 "rfat.http.token-file = tokens",
                 "balsa.tls.enabled = on",

@@ -8,7 +8,9 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +99,30 @@ final class HttpClientSettingsTest {
                 .hasMessageContaining(advice)
                 .message()
                 .doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft.client.token = abc", "raft.client.token-file = f"})
+    void aTokenDoesNotCrossANetworkUnencrypted(String token) {
+        List<String> endpoints = List.of("http://127.0.0.1:8051", "http://db1.example:8051");
+
+        assertThatThrownBy(() -> HttpClientSettings.of(endpoints, ConfigFactory.parseString(token)))
+                .isInstanceOf(BadConfigException.class)
+                .hasMessageContainingAll("is not sent to http://db1.example:8051", "https://")
+                .hasMessageNotContaining("abc");
+    }
+
+    @Test
+    void aTokenGoesToLoopbackOrOverTlsOrWithTheOptOut() {
+        Map<String, String> optOut = Map.of("RAFT_ANYBODY_ON_THE_NETWORK_MAY_DO_ANYTHING", "on");
+        Config token = ConfigFactory.parseString("raft.client.token = abc");
+        Config allowed = new ProcessSettings(optOut, new Properties(), warning -> {}).complete(token);
+
+        assertThat(List.of(
+                        HttpClientSettings.of(List.of("http://localhost:8051", "http://[::1]:8051"), token),
+                        HttpClientSettings.of(List.of("https://db1.example:8051"), token),
+                        HttpClientSettings.of(List.of("http://db1.example:8051"), allowed)))
+                .allMatch(settings -> settings.credentials().token().isPresent());
     }
 
     @ParameterizedTest

@@ -1,12 +1,15 @@
 package io.balsa.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.client.RaftClient;
+import io.balsa.config.ActorSystemCheck;
 import io.balsa.config.BadConfigException;
 import io.balsa.config.NodeConfig;
+import io.balsa.config.Settings;
 import io.balsa.it.fixture.Ports;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.protocol.AdminRequest;
@@ -15,6 +18,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.tls.CertificateAuthority;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -22,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -105,6 +110,24 @@ final class ActorSystemTest {
         assertThat(refusal(node, config(INCLUDE, "")))
                 .contains("raft.tls.enabled = \"off\" differs from the setting of the node, which is on")
                 .contains("speaks plain text");
+    }
+
+    /** The test opens no port beyond loopback; {@code ClosedByDefaultIT} does that in a network of its own. */
+    @Test
+    void oneThatServesOtherHostsWithoutProtection() throws Exception {
+        Config config = config(INCLUDE, "");
+        Settings node = NodeConfig.of(config).settings();
+        Config atAll = config(INCLUDE, "pekko.remote.artery.bind.hostname = 0.0.0.0");
+        Optional<InetAddress> bound = Optional.of(InetAddress.getByName("192.0.2.1"));
+
+        assertThatThrownBy(() -> ActorSystemCheck.requireNode(node, config, node.address(), bound))
+                .hasMessageContainingAll("192.0.2.1 without mutual TLS", "raft.tls.secret-file");
+        assertThatThrownBy(() -> ActorSystemCheck.requireNode(node, atAll, node.address(), Optional.empty()))
+                .hasMessageContaining("0.0.0.0 without mutual TLS");
+        for (String enough : List.of(
+                "pekko.remote.artery.transport = tls-tcp", "raft.anybody-on-the-network-may-do-anything = on")) {
+            ActorSystemCheck.requireNode(node, config(INCLUDE, enough), node.address(), bound);
+        }
     }
 
     /** Including a missing file is not reported. */

@@ -73,7 +73,7 @@ public final class Authenticator {
                 who, ProblemType.FORBIDDEN, who.get() + " may not do this; the request needs the role " + role);
     }
 
-    /** Returns true if this role needs authentication. Reading needs it only when the configuration says so. */
+    /** Returns true if this role needs authentication. The configuration may open reads. */
     private boolean needsAuthentication(CertificateIdentity.Kind least) {
         return least != CertificateIdentity.Kind.READ || access.readers();
     }
@@ -82,9 +82,14 @@ public final class Authenticator {
         if (hasToken) {
             return "the token is not known here; " + SEND_A_TOKEN;
         }
-        return tokens.isPresent()
-                ? SEND_A_TOKEN
-                : "use a certificate of this cluster that has not expired; bin/certs.sh client makes one";
+        if (tokens.isPresent()) {
+            return SEND_A_TOKEN;
+        }
+        return access.tls()
+                ? "use the cluster's secret (bin/client.sh --secret-file FILE) or a certificate of this cluster that has"
+                        + " not expired, or give the node a raft.http.token-file"
+                : "this node is protected, and its HTTP port accepts no credentials; set raft.http.tls = on or a"
+                        + " raft.http.token-file";
     }
 
     private Optional<CertificateIdentity> byToken(String header) {

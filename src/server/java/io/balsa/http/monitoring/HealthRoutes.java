@@ -1,6 +1,7 @@
 package io.balsa.http.monitoring;
 
 import io.balsa.InternalApi;
+import io.balsa.config.HttpSettings;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Responses;
@@ -35,6 +36,7 @@ public final class HealthRoutes {
     private final NodeMeters meters;
     private final NodeView view;
     private final ShardHealth shards;
+    private final boolean readsAreOpen;
 
     /** The question to the node that all requests for {@code /alive} share while it is open. */
     private CompletableFuture<HttpResponse> aliveAnswer = CompletableFuture.completedFuture(null);
@@ -51,7 +53,14 @@ public final class HealthRoutes {
             List<Health.Check> checks,
             List<Alarm> alarms) {}
 
-    public HealthRoutes(Gateway gateway, Health health, NodeMeters meters, NodeView view, ShardHealth shards) {
+    public HealthRoutes(
+            Gateway gateway,
+            Health health,
+            NodeMeters meters,
+            NodeView view,
+            ShardHealth shards,
+            HttpSettings.Access access) {
+        this.readsAreOpen = !access.asks() || !access.readers();
         this.gateway = gateway;
         this.health = health;
         this.meters = meters;
@@ -128,7 +137,7 @@ public final class HealthRoutes {
                         ready,
                         healthy,
                         checks,
-                        Health.forAnybody(own)));
+                        readsAreOpen ? Health.forAnybody(own) : Health.namesOnly(own)));
     }
 
     private CompletionStage<List<Health.Check>> checks(Status status) {
