@@ -86,6 +86,11 @@
       <artifactId>shedlock-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- For AdminRequest.Members alone: released methods take it, and the interface around it needs Pekko. -->
     <dependency>
       <groupId>io.balsa</groupId>

@@ -22,7 +22,7 @@
     <api.internal>io.balsa.role.Environment#Environment(*,*,*,*,*,*,*,*,*,*,*)</api.internal>
   </properties>
 
-  <!-- Pekko and SLF4J only: programs that embed a node bring their own logging backend and HTTP server. -->
+  <!-- Programs that embed a node bring their own logging backend and HTTP server. -->
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -39,6 +39,11 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
+    </dependency>
+    <!-- Issues the certificates of raft.tls.secret-file, and is not loaded without that setting. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <!-- Only programs that use io.balsa.coordination.shedlock need it, and they have it already. -->
     <dependency>

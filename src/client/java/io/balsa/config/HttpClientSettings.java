@@ -57,6 +57,7 @@ public record HttpClientSettings(
                     Map.entry("raft.max-command-size", "1 MiB"),
                     Map.entry("raft.session.window", 8192),
                     Map.entry("raft.read.clock-drift-percent", 10),
+                    Map.entry("raft.tls.secret-file", ""),
                     Map.entry("raft.tls.key-store", ""),
                     Map.entry("raft.tls.certificate-file", ""),
                     Map.entry("raft.tls.key-file", ""),

@@ -46,7 +46,8 @@ public record ProcessSettings(Map<String, String> environment, Properties proper
             defaultKeys().filter(key -> key.startsWith(TLS)).toList();
 
     private static final List<String> TOKENS = List.of(SECTION + "token", SECTION + "token-file");
-    private static final List<String> CERTIFICATES = List.of(TLS + "key-store", TLS + "certificate-file");
+    private static final List<String> CERTIFICATES =
+            List.of(TLS + "secret-file", TLS + "key-store", TLS + "certificate-file");
 
     private static final Set<Problem> LOGGED = ConcurrentHashMap.newKeySet();
 

@@ -4,6 +4,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
+import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -17,15 +18,24 @@ final class Authorities {
         TlsFile file = files.trustStore();
         byte[] bytes = file.bytes();
         try {
-            return manager(Pkcs12.isStore(bytes) ? ofStore(files, bytes) : ofPem(new PemFile(file, bytes)));
+            return manager(
+                    Pkcs12.isStore(bytes) ? ofStore(files, bytes) : storeOf(new PemFile(file, bytes).certificates()));
         } catch (GeneralSecurityException unusable) {
             throw file.unusable("cannot be used: " + unusable.getMessage());
         }
     }
 
-    private static KeyStore ofPem(PemFile pem) throws GeneralSecurityException {
+    static X509ExtendedTrustManager of(List<X509Certificate> authorities) {
+        try {
+            return manager(storeOf(authorities));
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private static KeyStore storeOf(List<X509Certificate> authorities) throws GeneralSecurityException {
         KeyStore store = Pkcs12.empty();
-        for (X509Certificate authority : pem.certificates()) {
+        for (X509Certificate authority : authorities) {
             store.setCertificateEntry("authority-" + store.size(), authority);
         }
         return store;

@@ -102,6 +102,10 @@ public record CertificateIdentity(Kind kind, String name) {
         }
     }
 
+    String uri() {
+        return OURS + word(kind) + ":" + name;
+    }
+
     /** Returns kind and name, for example {@code node node-1}. */
     @Override
     public String toString() {

@@ -21,8 +21,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 @InternalApi
 public final class ClientCredentials {
     /** The next step for a client that has shown nothing. */
-    public static final String ADVICE = "the client has sent no token; set raft.client.token-file or"
-            + " RAFT_CLIENT_TOKEN, or show a certificate over https:// with " + TlsFiles.OWN_SETTINGS;
+    public static final String ADVICE =
+            "the client has sent no token; set raft.client.token-file or" + " RAFT_CLIENT_TOKEN, or use https:// with "
+                    + SharedSecret.SETTING + " or with a certificate in " + TlsFiles.OWN_SETTINGS;
 
     private static final String TOKEN_FILE = "raft.client.token-file";
 
@@ -114,6 +115,10 @@ public final class ClientCredentials {
     }
 
     private static SSLContext readContext(TlsFiles files) {
+        if (files.secretFile().isSet()) {
+            KeyFiles issued = KeyFiles.read(files);
+            return context(issued.keys().toArray(KeyManager[]::new), issued.trust());
+        }
         Optional<OwnKey> own = files.hasOwn() ? Optional.of(ownKey(files)) : Optional.empty();
         Optional<X509ExtendedTrustManager> authorities =
                 files.trustStore().isSet() ? Optional.of(Authorities.read(files)) : Optional.empty();
@@ -122,6 +127,10 @@ public final class ClientCredentials {
         KeyManager[] keys =
                 own.map(key -> key.managers().toArray(KeyManager[]::new)).orElse(null);
         TrustManager[] trust = authorities.map(one -> new TrustManager[] {one}).orElse(null);
+        return context(keys, trust);
+    }
+
+    private static SSLContext context(KeyManager[] keys, TrustManager... trust) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys, trust, null);

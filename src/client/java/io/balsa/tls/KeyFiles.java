@@ -7,14 +7,17 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The checked contents of the files in {@code raft.tls}.
  *
  * @param keys managers of this process's private key
- * @param trust manager of the trusted authorities
+ * @param trust manager of the trusted authorities; none with a secret
  * @param certificate certificate of this process
  * @param identity owner of that certificate
  * @param ends validity of that certificate, of its chain, and of the trusted authorities
@@ -39,6 +42,16 @@ public record KeyFiles(
      *     certificate
      */
     public static KeyFiles read(TlsFiles files) {
+        return read(files, SecretHolder.CLIENT);
+    }
+
+    /** @param holder the owner of the certificate, if that is made from a secret */
+    static KeyFiles read(TlsFiles files, SecretHolder holder) {
+        if (files.secretFile().isSet()) {
+            SharedSecret secret = SharedSecret.read(files);
+            OwnKey issued = secret.issue(holder);
+            return new KeyFiles(issued.managers(), secret.trust(), issued.certificate(), holder.identity(), List.of());
+        }
         OwnKey own = OwnKey.read(files);
         X509ExtendedTrustManager authorities = Authorities.read(files);
         CertificateCheck check = new CertificateCheck(files, own);
@@ -46,6 +59,16 @@ public record KeyFiles(
         List<CertificateEnd> ends =
                 CertificateEnd.of(own.chain().toArray(X509Certificate[]::new), authorities.getAcceptedIssuers());
         return new KeyFiles(own.managers(), authorities, own.certificate(), check.identity(), ends);
+    }
+
+    /** Returns whether the other side has presented a certificate that no trusted authority has signed itself. */
+    boolean disowns(SSLSession session) {
+        try {
+            X509Certificate peer = (X509Certificate) session.getPeerCertificates()[0];
+            return Stream.of(trust.getAcceptedIssuers()).noneMatch(authority -> OwnKey.hasSigned(authority, peer));
+        } catch (SSLPeerUnverifiedException none) {
+            return false;
+        }
     }
 
     /** Returns whether the certificate is valid for this host (RFC 6125). */

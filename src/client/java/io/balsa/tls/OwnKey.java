@@ -80,7 +80,7 @@ record OwnKey(List<KeyManager> managers, List<X509Certificate> chain, boolean is
                         + "; use the key and the certificate that were issued together, and in a renewal replace both");
     }
 
-    private static OwnKey of(PrivateKey key, List<X509Certificate> chain) throws GeneralSecurityException {
+    static OwnKey of(PrivateKey key, List<X509Certificate> chain) throws GeneralSecurityException {
         char[] password = "only in memory".toCharArray();
         KeyStore store = Pkcs12.empty();
         store.setKeyEntry("key", key, password, chain.toArray(X509Certificate[]::new));

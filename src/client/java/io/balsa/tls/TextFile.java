@@ -39,7 +39,10 @@ final class TextFile {
      * @throws NotUtf8 when the file has another encoding
      */
     static List<String> lines(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        return lines(Files.readAllBytes(file));
+    }
+
+    static List<String> lines(byte... bytes) throws NotUtf8 {
         CharBuffer text = CharBuffer.allocate(bytes.length);
         if (StandardCharsets.UTF_8
                 .newDecoder()

@@ -27,14 +27,20 @@ public record TlsFile(String setting, Path path) {
         if (!isSet()) {
             throw unusable("must name a file when TLS is on" + MAKE);
         }
+        try {
+            return read();
+        } catch (IOException unread) {
+            throw unreadable(unread);
+        }
+    }
+
+    byte[] read() throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MOST_BYTES + 1);
             if (bytes.length > MOST_BYTES) {
                 throw unusable("has more than 16 MiB, so it is no file of keys or certificates; check the path");
             }
             return bytes;
-        } catch (IOException unread) {
-            throw unreadable(unread);
         }
     }
 

@@ -7,12 +7,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The files that {@code raft.tls} names. The key and the certificate of a process are either together in the key store,
- * or in a file each.
+ * The files that {@code raft.tls} names. The key and the certificate of a process are together in the key store, in a
+ * file each, or made from the shared secret.
  */
 @InternalApi
 public record TlsFiles(
-        TlsFile keyStore, TlsFile certificateFile, TlsFile keyFile, TlsFile trustStore, TlsFile passwordFile) {
+        TlsFile keyStore,
+        TlsFile certificateFile,
+        TlsFile keyFile,
+        TlsFile trustStore,
+        TlsFile passwordFile,
+        TlsFile secretFile) {
     static final String KEY_STORE = "raft.tls.key-store";
     static final String CERTIFICATE_FILE = "raft.tls.certificate-file";
     static final String KEY_FILE = "raft.tls.key-file";
@@ -30,11 +35,15 @@ public record TlsFiles(
                 file.apply(CERTIFICATE_FILE),
                 file.apply(KEY_FILE),
                 file.apply(TRUST_STORE),
-                file.apply(PASSWORD_FILE));
+                file.apply(PASSWORD_FILE),
+                file.apply(SharedSecret.SETTING));
     }
 
-    /** Returns the file that has the certificate of this process. */
+    /** Returns the file that has the certificate of this process, or from which it is made. */
     public TlsFile own() {
+        if (secretFile.isSet()) {
+            return secretFile;
+        }
         return certificateFile.isSet() ? certificateFile : keyStore;
     }
 
@@ -43,10 +52,21 @@ public record TlsFiles(
     }
 
     List<Path> paths() {
-        return Stream.of(keyStore, certificateFile, keyFile, trustStore, passwordFile)
+        return Stream.of(keyStore, certificateFile, keyFile, trustStore, passwordFile, secretFile)
                 .filter(TlsFile::isSet)
                 .map(TlsFile::path)
                 .toList();
+    }
+
+    /** @throws UnusableFileException when a file of certificates is set beside the secret */
+    void requireSecretAlone() {
+        Stream.of(keyStore, certificateFile, keyFile, trustStore, passwordFile)
+                .filter(TlsFile::isSet)
+                .findFirst()
+                .ifPresent(other -> {
+                    throw secretFile.unusable("is set together with " + other
+                            + "; a cluster uses either the secret or certificates, so remove one of the two");
+                });
     }
 
     /** @throws UnusableFileException unless the key and the certificate are given in exactly one way */
@@ -62,7 +82,7 @@ public record TlsFiles(
                     "needs " + CERTIFICATE_FILE + " too; one file with key and certificate belongs in " + KEY_STORE);
         } else if (!hasOwn()) {
             throw keyStore.unusable("must name a file when TLS is on, unless " + CERTIFICATE_FILE + " and " + KEY_FILE
-                    + " do" + TlsFile.MAKE);
+                    + " do, or " + SharedSecret.SETTING + TlsFile.MAKE);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.ClientSettings;
@@ -53,7 +54,8 @@ final class ClientSystem implements Transport.Actors {
      * still need the client.
      */
     private static Connection open(List<String> endpoints, Target target, Config given, boolean learnsMembers) {
-        Config config = ClassPath.withDefaults(given);
+        // With a node's file and the secret, the client would otherwise issue itself the certificate of that node.
+        Config config = ClassPath.withDefaults(given).withValue("raft.node-id", ConfigValueFactory.fromAnyRef(null));
         endpoints.forEach(PeerAddress::checked);
         ClientSettings settings = ClientConfig.settingsOf(config);
         if (PekkoSettings.isTls(config)) {

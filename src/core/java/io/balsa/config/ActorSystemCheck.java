@@ -77,7 +77,7 @@ public final class ActorSystemCheck {
     public static void requireClient(Config system) {
         PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
         ActorSystemCheck check = new ActorSystemCheck(system);
-        check.tls(system.getBoolean(TLS));
+        check.tls(PekkoSettings.isTls(system));
         check.throwIfInvalid(NEXT_FOR_CLIENTS);
     }
 
@@ -110,7 +110,7 @@ public final class ActorSystemCheck {
      * @param wanted the setting of the node or client, which may come from another configuration than this one
      */
     private void tls(boolean wanted) {
-        if (wanted != system.getBoolean(TLS)) {
+        if (wanted != PekkoSettings.isTls(system)) {
             configReader.reject(
                     TLS, "differs from the setting of the node, which is %s".formatted(wanted ? "on" : "off"));
         }

@@ -125,7 +125,7 @@ public record ClientConfig(
         return settings;
     }
 
-    /** Returns {@code raft.tls.enabled}. */
+    /** Returns whether {@code raft.tls.enabled} or a secret is set. */
     public boolean speaksTls() {
         return PekkoSettings.isTls(config);
     }

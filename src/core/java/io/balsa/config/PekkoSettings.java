@@ -13,6 +13,7 @@ import io.balsa.model.NodeId;
 import io.balsa.model.OperatingSystem;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.KeyFiles;
+import io.balsa.tls.SharedSecret;
 import io.balsa.tls.TlsFiles;
 import io.balsa.tls.TlsSettings;
 import io.balsa.tls.TokenFile;
@@ -91,7 +92,7 @@ public final class PekkoSettings {
      * @param config a resolved configuration with the {@code reference.conf} of Pekko and Balsa
      */
     public static Config complete(Config config) {
-        Config complete = RequiredPekkoEntries.withModules(config);
+        Config complete = withSecret(RequiredPekkoEntries.withModules(config));
         for (Map.Entry<String, ConfigValue> request :
                 RequiredPekkoEntries.file(config).entrySet()) {
             ConfigValue value = isDefault(config, request.getKey())
@@ -106,11 +107,22 @@ public final class PekkoSettings {
             complete = complete.withValue(TICK, ConfigValueFactory.fromAnyRef(LONGEST_TICK + " ms", "Windows"));
         }
         // Handshakes take long, and the files of keys and tokens may be on a disk that hangs.
-        boolean mayWait = isSwitchedOn(config, HTTPS) || !isDefault(config, "raft.http.token-file");
+        boolean mayWait = isSwitchedOn(complete, HTTPS) || !isDefault(config, "raft.http.token-file");
         if (mayWait && isDefault(config, FEWEST_FOR_HTTP)) {
             complete = complete.withValue(FEWEST_FOR_HTTP, ConfigValueFactory.fromAnyRef(FEWEST_WITH_HTTPS, HTTPS));
         }
-        return isSwitchedOn(config, TLS) ? withTls(complete) : complete;
+        return isSwitchedOn(config, TLS) || TlsSettings.hasSecret(config) ? withTls(complete) : complete;
+    }
+
+    /** A secret turns on TLS for both ports, where the user has not set the switch. */
+    private static Config withSecret(Config config) {
+        Config secure = config;
+        for (String key : List.of(TLS, HTTPS)) {
+            if (TlsSettings.hasSecret(config) && isDefault(config, key)) {
+                secure = secure.withValue(key, ConfigValueFactory.fromAnyRef(true, SharedSecret.SETTING));
+            }
+        }
+        return secure;
     }
 
     /**
@@ -175,7 +187,8 @@ public final class PekkoSettings {
         ConfigReader configReader = ConfigFiles.reader(config, "configuration");
         try {
             KeyFiles files = KeyFiles.read(tls);
-            self.flatMap(id -> objection(files, id, config))
+            self.filter(id -> !TlsSettings.hasSecret(config))
+                    .flatMap(id -> objection(files, id, config))
                     .ifPresent(why -> configReader.reject(tls.own().setting(), why));
         } catch (UnusableFileException unusable) {
             report(configReader, unusable);
@@ -224,7 +237,7 @@ public final class PekkoSettings {
     /** Returns whether nodes and clients use TLS between each other. */
     @InternalApi
     public static boolean isTls(Config config) {
-        return config.getBoolean(TLS);
+        return TlsSettings.isOn(config);
     }
 
     /**

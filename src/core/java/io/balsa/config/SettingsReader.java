@@ -8,6 +8,7 @@ import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.platform.lookup.ThisHost;
 import io.balsa.tls.TlsFiles;
+import io.balsa.tls.TlsSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +72,7 @@ final class SettingsReader {
                 subscriptions(),
                 membership(members),
                 tracing(nodeId),
-                configReader.read("raft.tls.enabled", ValueType.SWITCH),
+                configReader.read("raft.tls.enabled", ValueType.SWITCH) || TlsSettings.hasSecret(configReader.config()),
                 replica(),
                 store(memory -> diskQuota(dataDir, members, DefaultDiskQuota.logBytes(storage, snapshots), memory)));
     }
@@ -113,9 +114,18 @@ final class SettingsReader {
                 Protection.isMutualTls(configReader.config()));
     }
 
-    /** Checks the settings of TLS, which {@link io.balsa.tls.TlsSettings} reads. */
+    /** Checks the settings of TLS, which {@link TlsSettings} reads. */
     void checkTls() {
-        configReader.read("raft.tls.enabled", ValueType.SWITCH);
+        String enabled = "raft.tls.enabled";
+        if (!configReader.read(enabled, ValueType.SWITCH)
+                && configReader.usable(enabled)
+                && configReader.origin(enabled).isPresent()
+                && TlsSettings.hasSecret(configReader.config())) {
+            configReader.reject(enabled, "contradicts raft.tls.secret-file, which turns TLS on; remove one of the two");
+        }
+        if (!TlsSettings.extraHosts(configReader.config()).stream().allMatch(TlsSettings::isHost)) {
+            configReader.reject(TlsSettings.EXTRA_HOSTS, "must be host names or addresses, without a scheme or a port");
+        }
         TlsFiles.of(
                 key -> configReader.path(key, configReader.read(key, ValueType.TEXT), "must be the path of a file"));
         millis("raft.tls.reload-interval", 100);

@@ -24,6 +24,7 @@ public final class ArteryTls implements SSLEngineProvider {
     private final Credentials credentials;
     private final PendingHandshakes pendingHandshakes;
     private final DialledConnections dialled;
+    private final AdmittedConnections admitted;
 
     /**
      * @throws io.balsa.tls.UnusableFileException when one of the files of {@code raft.tls} cannot be used
@@ -41,6 +42,7 @@ public final class ArteryTls implements SSLEngineProvider {
         this.credentials = new Credentials(CredentialFiles.of(system).keys(), refusals);
         this.pendingHandshakes = new PendingHandshakes(system, settings.maxHandshakes(), settings.handshake());
         this.dialled = new DialledConnections(system);
+        this.admitted = new AdmittedConnections(system, refusals);
     }
 
     /** Tests whether this class can close connections, for which it uses internals of Pekko. */
@@ -53,13 +55,13 @@ public final class ArteryTls implements SSLEngineProvider {
         SSLEngine engine = credentials.server();
         engine.setNeedClientAuth(true);
         pendingHandshakes.begin(engine);
-        return engine;
+        return admitted.add(engine);
     }
 
     @Override
     public SSLEngine createClientSSLEngine(String host, int port) {
         dialled.add(TlsConnection.underConstruction());
-        return credentials.client(host, port);
+        return admitted.add(credentials.client(host, port));
     }
 
     /** Checks the session of a connection that this process has opened, where it is the TLS client. */
@@ -92,6 +94,9 @@ public final class ArteryTls implements SSLEngineProvider {
                     + "; it must be a URI, unless the certificate of this process has it as a DNS name too");
         }
         CertificateIdentity owner = peer.get().owner();
+        if (admitted.isRemoved(session)) {
+            return Optional.of("refused " + owner + ", because " + AdmittedConnections.REMOVED);
+        }
         if (peer.get().isExpired(clock.instant())) {
             return Optional.of("refused the certificate of " + owner + ", which has expired at "
                     + peer.get().expiry());

@@ -50,7 +50,7 @@ public final class AuthenticatedLink implements Link {
     }
 
     private static boolean isOn(ActorSystem system) {
-        return system.settings().config().getBoolean("raft.tls.enabled");
+        return TlsSettings.isOn(system.settings().config());
     }
 
     private static String hostAndPort(String address) {

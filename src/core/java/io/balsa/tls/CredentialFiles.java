@@ -54,7 +54,8 @@ public final class CredentialFiles implements Extension {
             Optional<String> host = settings.enabled()
                     ? Optional.of(HostName.bare(config.getString("pekko.remote.artery.canonical.hostname")))
                     : Optional.empty();
-            keys = Optional.of(Credentials.files(settings, host));
+            SecretHolder holder = TlsSettings.hasSecret(config) ? SecretHolders.of(config) : SecretHolder.CLIENT;
+            keys = Optional.of(Credentials.files(settings, host, holder));
         }
         return keys.orElseThrow();
     }

@@ -6,6 +6,7 @@ import io.balsa.threads.QueuedLogger;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -17,7 +18,8 @@ import org.slf4j.Logger;
 
 /**
  * The private key and the trusted authorities of this process. The files are read again when they have changed. Open
- * connections keep their certificates. Files that cannot be used are reported in the log and otherwise ignored.
+ * connections keep their certificates, except for {@link AdmittedConnections}. Files that cannot be used are
+ * reported in the log and otherwise ignored.
  */
 @InternalApi
 public final class Credentials {
@@ -36,7 +38,7 @@ public final class Credentials {
      * @throws UnusableFileException when one of the files cannot be used
      */
     public Credentials(TlsSettings settings, RateLimitedLogger refusals) {
-        this(files(settings, Optional.empty()), refusals);
+        this(files(settings, Optional.empty(), SecretHolder.CLIENT), refusals);
     }
 
     /** Each instance has its own TLS sessions, so that none of HTTP is resumed at the port for nodes. */
@@ -46,9 +48,13 @@ public final class Credentials {
         this.ready = ready(files.get());
     }
 
-    /** @param host where other processes dial this one with TLS, if they do */
-    static ReloadedFiles<KeyFiles> files(TlsSettings settings, Optional<String> host) {
-        return new ReloadedFiles<>(settings.reload(), settings.files().paths(), before -> read(settings, host, before));
+    /**
+     * @param host where other processes dial this one with TLS, if they do
+     * @param holder the owner of the certificate, if that is made from a secret
+     */
+    static ReloadedFiles<KeyFiles> files(TlsSettings settings, Optional<String> host, SecretHolder holder) {
+        return new ReloadedFiles<>(
+                settings.reload(), settings.files().paths(), before -> read(settings, host, holder, before));
     }
 
     /** Returns the owner of this process's certificate. */
@@ -78,7 +84,7 @@ public final class Credentials {
                 .toArray(String[]::new));
     }
 
-    /** Creates an engine for a connection to a host, which must be named in the certificate it presents. */
+    /** Creates an engine for a connection to a host, which its certificate must name unless it comes from a secret. */
     public SSLEngine client(String host, int port) {
         SSLEngine engine = context().createSSLEngine(HostName.bare(host), port);
         engine.setUseClientMode(true);
@@ -89,17 +95,27 @@ public final class Credentials {
         return engine;
     }
 
-    private static KeyFiles read(TlsSettings settings, Optional<String> host, Optional<KeyFiles> before) {
-        KeyFiles found = KeyFiles.read(settings.files());
+    private static KeyFiles read(
+            TlsSettings settings, Optional<String> host, SecretHolder holder, Optional<KeyFiles> before) {
+        KeyFiles found = KeyFiles.read(settings.files(), holder);
         Optional<String> objection = before.flatMap(old -> objection(old, found, host));
         if (objection.isPresent()) {
             throw settings.files().own().unusable(objection.get());
         }
-        LOG.info(
-                "TLS with the certificate of {}, which is valid until {}",
-                found.identity(),
-                found.certificate().getNotAfter().toInstant());
+        LOG.info("TLS with the certificate of {}, {}", found.identity(), describe(found));
         return found;
+    }
+
+    /** An authority's name is public, and shows whether two processes have the same secret. */
+    private static String describe(KeyFiles found) {
+        if (!(found.trust() instanceof SecretTrustManager)) {
+            return "which is valid until " + found.certificate().getNotAfter().toInstant();
+        }
+        List<String> trusted = Stream.of(found.trust().getAcceptedIssuers())
+                .map(CertificateEnd::subjectOf)
+                .sorted()
+                .toList();
+        return "signed by " + found.certificate().getIssuerX500Principal() + "; it trusts " + trusted;
     }
 
     /** The start has checked the owner and the host of the first certificate, and each later one must keep both. */

@@ -14,8 +14,8 @@ import org.apache.pekko.actor.ActorSystem;
  */
 final class PendingHandshakes {
     private static final String ENDED = "a connection has ended without a valid certificate: one of another"
-            + " authority, none at all, plain text on the TLS port, or another version of TLS. Or the other side"
-            + " gave up, because this process was too slow";
+            + " authority or secret, none at all, plain text on the TLS port, or another version of TLS. Or the other"
+            + " side gave up, because this process was too slow";
 
     private final Deque<Handshake> open = new ArrayDeque<>();
     private final ActorSystem system;

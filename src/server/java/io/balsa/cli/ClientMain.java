@@ -81,6 +81,13 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     private Path config;
 
     @Option(
+            names = "--secret-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "The file with the cluster's secret; default: RAFT_TLS_SECRET_FILE, or as configured.")
+    private Path secretFile;
+
+    @Option(
             names = "--cluster",
             scope = ScopeType.INHERIT,
             paramLabel = "ID",
@@ -314,9 +321,10 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
      */
     void requireSameCluster() {
         boolean another = endpoints != null || config != null || clusterId != null || group != null || shardKey != null;
-        if (prompt.isPresent() && another) {
+        if (prompt.isPresent() && (another || secretFile != null)) {
             throw Failure.usage(
-                    "a prompt stays with its cluster: --endpoints, --config, --cluster and --group cannot be used here",
+                    "a prompt stays with its cluster: --endpoints, --config, --secret-file, --cluster and"
+                            + " --group cannot be used here",
                     "leave it with exit, then: client.sh --endpoints HOST:PORT,… or --config CONF");
         }
     }
@@ -390,7 +398,10 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
         if (endpoints != null && endpoints.isBlank()) {
             warn(new Problem("--endpoints", 0, "is empty, so the configuration names the nodes"));
         }
-        Map<String, String> environment = terminalContext.environment();
+        Map<String, String> environment = new HashMap<>(terminalContext.environment());
+        if (secretFile != null) {
+            environment.put("RAFT_TLS_SECRET_FILE", secretFile.toString());
+        }
         String endpointList = endpoints != null || config != null ? endpoints : endpointsIn(environment);
         if (endpointList != null && !endpointList.isBlank()) {
             if (config != null) {

@@ -9,7 +9,7 @@ import picocli.CommandLine.ParseResult;
 /** Finds the options that a verb accepts and does not use. Released scripts may have them, so they get a warning. */
 final class IgnoredOptions {
     private static final List<String> OF_A_CLUSTER =
-            List.of("--endpoints", "--config", "--cluster", "--group", "--timeout");
+            List.of("--endpoints", "--config", "--secret-file", "--cluster", "--group", "--timeout");
 
     /** The verbs that read only files. */
     private static final List<Class<?>> OFFLINE = List.of(

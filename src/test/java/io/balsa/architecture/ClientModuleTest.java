@@ -38,6 +38,7 @@ final class ClientModuleTest {
                 || isInClient(used)
                 || LIBRARIES.matcher(used.getName()).matches()
                 || (used.getName().startsWith("org.slf4j.") && user.equals("io.balsa.threads.Log$Slf4j"))
+                || (used.getName().startsWith("org.bouncycastle.") && user.equals("io.balsa.tls.SecretAuthority"))
                 || (used.getName().startsWith("net.javacrumbs.") && user.startsWith("io.balsa.coordination.shedlock."));
     }
 

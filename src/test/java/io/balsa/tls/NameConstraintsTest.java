@@ -62,7 +62,7 @@ final class NameConstraintsTest {
     @Test
     void aReloadKeepsTheOldCertificateAndSaysWhy() {
         root.issue(keys, NODE);
-        ReloadedFiles<KeyFiles> reloaded = Credentials.files(settings(), Optional.empty());
+        ReloadedFiles<KeyFiles> reloaded = Credentials.files(settings(), Optional.empty(), SecretHolder.CLIENT);
         KeyFiles before = reloaded.get();
 
         ofUris.issue(keys, NODE);

@@ -1,6 +1,7 @@
 package io.balsa.client.tunnel;
 
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.tls.SecretTrustManager;
 import io.balsa.tls.TlsFiles;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -43,14 +44,18 @@ final class ConnectFailure extends IOException {
     }
 
     private static ConnectFailure ofTls(SSLException failure) {
+        if (failure.getCause() instanceof SecretTrustManager.OtherSecret other) {
+            return new ConnectFailure(other.getMessage(), Optional.of(Refusal.DENIED));
+        }
         return failure.getCause() instanceof CertificateException untrusted
                 ? new ConnectFailure(
                         "its certificate is not accepted: " + untrusted.getMessage() + "; set raft.tls.trust-store to"
-                                + " its authority, and use a host name that the certificate has",
+                                + " its authority, and use a host name that the certificate has; or set"
+                                + " raft.tls.secret-file (--secret-file) if the cluster has a secret",
                         Optional.of(Refusal.DENIED))
                 : new ConnectFailure("TLS has failed: " + failure.getMessage()
                         + "; use http:// unless it has raft.http.tls = on, and otherwise check that it trusts the"
-                        + " certificate in " + TlsFiles.OWN_SETTINGS);
+                        + " first secret of raft.tls.secret-file, or the certificate in " + TlsFiles.OWN_SETTINGS);
     }
 
     Optional<Refusal> refusal() {

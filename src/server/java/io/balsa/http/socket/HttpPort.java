@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
 import io.balsa.threads.ActorLog;
 import io.balsa.threads.TimerThread;
+import io.balsa.tls.AdmittedConnections;
 import io.balsa.tls.CredentialFiles;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.RateLimitedLogger;
@@ -114,14 +115,16 @@ public record HttpPort(ActorSystem<?> system, HttpSettings http, ConnectionTable
                     out -> out instanceof SendBytes sent ? sent.bytes() : ByteString.emptyByteString(),
                     in -> new SessionBytes(null, in));
         }
-        Credentials credentials = new Credentials(
-                CredentialFiles.of(system.classicSystem()).keys(), new RateLimitedLogger("io.balsa.http.HttpServer"));
+        RateLimitedLogger refusals = new RateLimitedLogger("io.balsa.http.HttpServer");
+        Credentials credentials =
+                new Credentials(CredentialFiles.of(system.classicSystem()).keys(), refusals);
+        AdmittedConnections admitted = new AdmittedConnections(system.classicSystem(), refusals);
         Supplier<SSLEngine> engines = () -> {
             SSLEngine engine = credentials.server();
             engine.setWantClientAuth(true);
-            return engine;
+            return admitted.add(engine);
         };
-        return TLS.create(engines, TLSClosing.eagerClose());
+        return TLS.create(engines, admitted::verify, TLSClosing.eagerClose());
     }
 
     private void closeAtShutdown(ActorRef acceptor, CompletionStage<Done> unbound) {
