@@ -154,10 +154,12 @@ final class RequestSender implements CommandBatch.Origin {
     private void sendInOrder(List<PendingRequest> unsent, Endpoint endpoint, Context context) {
         long now = context.nanos();
         long budget = throttle.budget() - inFlight.commandsWith(endpoint);
+        LargeCommands large = new LargeCommands(inFlight, endpoint);
         int sent = 0;
         for (PendingRequest pending : unsent) {
             Lane lane = pending.lane();
-            if (throttle.isPaused(pending, now) || pending.isTooEarly() || (lane == Lane.COMMAND && budget <= 0)) {
+            boolean isEarly = pending.isTooEarly() || large.holdBack(pending);
+            if (isEarly || throttle.isPaused(pending, now) || (lane == Lane.COMMAND && budget <= 0)) {
                 dropIfTooLate(pending, endpoint, now);
             } else if (sent >= MOST_AT_ONCE * (lane == Lane.URGENT ? 2 : 1)) {
                 hasMoreToSend = true;

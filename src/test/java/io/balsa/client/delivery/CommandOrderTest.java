@@ -139,6 +139,24 @@ final class CommandOrderTest {
     }
 
     @Test
+    void soDoTheCommandsOfACallersSessionButNotThoseOfAnother() {
+        client.applies(first, 5).run(SingleRequest.submit(9, 1, 1, new byte[LARGE]));
+        ClientRequest.Submit large = client.getsCommands(S1);
+        client.relays(9, 2);
+        client.run(SingleRequest.submit(9, 3, 1, new byte[LARGE]));
+        client.run(SingleRequest.submit(9, 4, 1, new byte[1]));
+        client.relays(8, 2);
+
+        assertThat(client.getsCommands(S1).session()).isEqualTo(8);
+        assertThat(client.countFor(S1)).isZero();
+
+        assertThat(client.applies(large, 7).countFor(S1)).isEqualTo(2);
+        assertThat(Stream.generate(() -> client.getsCommands(S1)).limit(2))
+                .extracting(ClientRequest.Submit::firstSequence)
+                .containsExactly(2L, 3L);
+    }
+
+    @Test
     void aSessionIsUsedUntilItIsClosedIfACommandOfItMayStillArrive() {
         client.passes(DispatcherHarness.TIMEOUT);
         assertThat(outcomes).hasSize(2).allMatch(Outcome.Unknown.class::isInstance);
