@@ -230,9 +230,16 @@ public record Settings(
      * @param quotaBytes {@code raft.quota}: how large this server lets the replicated state grow; 0 for no limit
      * @param verifyInterval {@code raft.verify.interval}: time between comparisons of the replicas; 0 for none
      * @param trustSnapshots {@code raft.verify.trust-snapshots}: whether snapshots that differ suspend a server
+     * @param purgeWithin {@code raft.purge-within}: how long deleted data may stay in files; 0 for no limit
      */
     @InternalApi
-    public record Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots) {}
+    public record Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots, Duration purgeWithin) {
+
+        /** The settings of a server that purges only on request. */
+        public Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots) {
+            this(quotaBytes, verifyInterval, trustSnapshots, Duration.ZERO);
+        }
+    }
 
     /**
      * @param keyValuesOnDisk {@code raft.store.key-values}: whether this server has the key-value store on disk

@@ -352,7 +352,8 @@ final class SettingsReader {
         return new Settings.Replica(
                 quotaBytes("raft.quota", heap::quota),
                 configReader.read("raft.verify.interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(365)),
-                configReader.read("raft.verify.trust-snapshots", ValueType.SWITCH));
+                configReader.read("raft.verify.trust-snapshots", ValueType.SWITCH),
+                configReader.read("raft.purge-within", ValueType.DURATION, Duration.ZERO, Duration.ofDays(365)));
     }
 
     private Settings.Store store(LongUnaryOperator quotaForMemory) {

@@ -7,6 +7,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.protocol.Local;
 import io.balsa.storage.HistoryStore;
+import io.balsa.storage.PurgeMark;
 import io.balsa.storage.RedoMark;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.Storage;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -118,6 +120,24 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     /** Saves that an entry of the synced log is committed. Entries do not wait for that. Not answered. */
     public record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
 
+    /** Begins a new segment soon, so that a later {@link Compact} can drop all present entries. Not answered. */
+    public record BeginSegment() implements Command {}
+
+    /** Does the same in a file that was never used. Answered by a {@link Local.PurgeStep} with the last index before. */
+    public record BeginPurge(long run) implements Command {}
+
+    /**
+     * Removes the entries up to {@code index} from all files, including the redo log. A durable snapshot up to {@code
+     * covered} has all entries before the segment of {@link BeginPurge}. Answered by a {@link Local.PurgeStep}.
+     */
+    public record EndPurge(long run, long index, long covered) implements Command {}
+
+    /** Not answered. */
+    public record SaveMark(Storage storage, PurgeMark mark) implements Command {}
+
+    /** The file for a new segment is ready, if there was room. */
+    record Prepared(Optional<BeginPurge> purge) implements Command {}
+
     /** The redo log takes this journal's entries once its folder has this mark. */
     record Admitted(RedoMark mark) implements Command {}
 
@@ -188,6 +208,11 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
                 .onMessage(Restart.class, this::onRestart)
                 .onMessage(Compact.class, this::onCompact)
                 .onMessage(SaveCommitted.class, this::onSaveCommitted)
+                .onMessage(BeginSegment.class, begin -> maintain(prepare(Optional.empty())))
+                .onMessage(BeginPurge.class, begin -> maintain(prepare(Optional.of(begin))))
+                .onMessage(Prepared.class, this::onPrepared)
+                .onMessage(EndPurge.class, this::onEndPurge)
+                .onMessage(SaveMark.class, save -> maintain(new SegmentMaintenance.SaveMark(save)))
                 .onMessageEquals(Signal.FLUSH, this::onFlush)
                 .onMessage(Admitted.class, admitted -> onAdmitted(admitted.mark()))
                 .onMessageEquals(Signal.SYNC, this::onSyncAsked)
@@ -254,7 +279,48 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     }
 
     private Behavior<Command> onSaveCommitted(SaveCommitted save) {
-        maintenance.tell(new SegmentMaintenance.SaveCommitted(save.store(), save.entry()));
+        return maintain(new SegmentMaintenance.SaveCommitted(save.store(), save.entry()));
+    }
+
+    private Behavior<Command> maintain(SegmentMaintenance.Command command) {
+        maintenance.tell(command);
+        return this;
+    }
+
+    private SegmentMaintenance.Command prepare(Optional<BeginPurge> purge) {
+        return new SegmentMaintenance.PrepareNow(purge, getContext().getSelf());
+    }
+
+    private Behavior<Command> onPrepared(Prepared prepared) {
+        onFlush();
+        boolean begun = !full && beginSegment();
+        prepared.purge()
+                .map(purge -> begun
+                        ? Local.PurgeStep.done(purge.run(), log.last().index())
+                        : Local.PurgeStep.failed(purge.run(), "its disk is full; free some space"))
+                .ifPresent(raft::tell);
+        return this;
+    }
+
+    private boolean beginSegment() {
+        try {
+            log.beginSegment();
+            return true;
+        } catch (StorageFullException noRoom) {
+            return false;
+        }
+    }
+
+    private Behavior<Command> onEndPurge(EndPurge end) {
+        onCompact(new Compact(end.covered(), 0));
+        log.purge().deleteDraft();
+        if (!log.purge().hasDropped(end.index())) {
+            raft.tell(Local.PurgeStep.failed(end.run(), "a backup or an election has kept old entries; try again"));
+            return this;
+        }
+        Consumer<Optional<String>> finish = obstacle -> maintenance.tell(
+                new SegmentMaintenance.EndPurge(new Local.PurgeStep(end.run(), end.index(), obstacle), raft));
+        redo.ifPresentOrElse(shared -> shared.erase(finish), () -> finish.accept(Optional.empty()));
         return this;
     }
 

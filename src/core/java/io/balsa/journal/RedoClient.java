@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -115,6 +116,11 @@ final class RedoClient {
         if (stamp.isPresent()) {
             redo.writer().tell(new RedoWriter.Synced(journal));
         }
+    }
+
+    /** See {@link RedoWriter.Erase}. */
+    void erase(Consumer<Optional<String>> then) {
+        redo.writer().tell(new RedoWriter.Erase(then));
     }
 
     void onAdmitted(RedoMark mark) {

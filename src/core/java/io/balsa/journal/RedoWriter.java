@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -51,6 +52,12 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
     private Set<Member> inOtherHalf = new LinkedHashSet<>();
     private Optional<RedoLog> log = Optional.empty();
     private long stamps;
+
+    /** The requests that wait for the next turn to the other half, and those that wait for its release. */
+    private final List<Erase> beforeTurn = new ArrayList<>();
+
+    private final List<Erase> afterTurn = new ArrayList<>();
+
     private boolean isFlushDue;
     private boolean isGivenUp;
 
@@ -68,6 +75,9 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
 
     /** The journal has synced its segment, and sends nothing more under its stamp. */
     record Leave(ActorRef<Journal.Command> journal) implements Command {}
+
+    /** Overwrites all records that were sent before, and then passes on the obstacle, if there was one. */
+    record Erase(Consumer<Optional<String>> then) implements Command {}
 
     enum Signal implements Command {
         /** A journal has failed, and will never sync what it has sent here. */
@@ -109,6 +119,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
                 .onMessage(Synced.class, synced -> onSynced(synced.journal()))
                 .onMessage(Join.class, this::onJoin)
                 .onMessage(Leave.class, this::onLeave)
+                .onMessage(Erase.class, this::onErase)
                 .onMessageEquals(Signal.CREATE, this::admit)
                 .onMessageEquals(Signal.ABANDON, () -> giveUp("must keep the entries of a shard that has failed"))
                 .onMessageEquals(Signal.LOOK, this::onLook)
@@ -219,13 +230,61 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
         if (inOtherHalf.isEmpty()) {
             redo.releaseOtherHalf();
             if (!redo.hasRoomFor(bytes)) {
-                redo.turnOver();
-                inOtherHalf = inThisHalf;
-                inThisHalf = new LinkedHashSet<>();
-                inOtherHalf.forEach(member -> member.journal.tell(Journal.Signal.SYNC));
+                turnOver(redo);
             }
         }
         return redo.hasRoomFor(bytes);
+    }
+
+    private void turnOver(RedoLog redo) throws IOException {
+        redo.turnOver();
+        inOtherHalf = inThisHalf;
+        inThisHalf = new LinkedHashSet<>();
+        inOtherHalf.forEach(member -> member.journal.tell(Journal.Signal.SYNC));
+    }
+
+    private Behavior<Command> onErase(Erase erase) {
+        beforeTurn.add(erase);
+        return eraseIfSynced();
+    }
+
+    /** Records are overwritten as they always are: after their half was left, and their journals have synced. */
+    private Behavior<Command> eraseIfSynced() {
+        try {
+            while (!(beforeTurn.isEmpty() && afterTurn.isEmpty()) && (isGivenUp || inOtherHalf.isEmpty())) {
+                eraseStep();
+            }
+        } catch (StorageFullException full) {
+            answerAll(Optional.of("the disk has no room to overwrite the redo log; free some space"));
+        } catch (IOException failed) {
+            throw new StorageException("cannot write to the redo log", failed);
+        }
+        return this;
+    }
+
+    private void eraseStep() throws IOException {
+        if (log.filter(RedoLog::hasRecords).isEmpty()) {
+            answerAll(Optional.empty());
+        } else if (isGivenUp) {
+            answerAll(Optional.of("the redo log is out of use, and cannot be overwritten; restart the node"));
+        } else if (afterTurn.isEmpty()) {
+            log.get().releaseOtherHalf();
+            turnOver(log.get());
+            afterTurn.addAll(beforeTurn);
+            beforeTurn.clear();
+        } else {
+            log.get().releaseOtherHalf();
+            log.get().eraseOlder();
+            afterTurn.forEach(erase -> erase.then().accept(Optional.empty()));
+            afterTurn.clear();
+        }
+    }
+
+    private void answerAll(Optional<String> obstacle) {
+        for (List<Erase> requests : List.of(afterTurn, beforeTurn)) {
+            requests.forEach(erase -> erase.then().accept(obstacle));
+            requests.clear();
+        }
     }
 
     private void refuse(Write write) {
@@ -244,7 +303,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
             inThisHalf.remove(member);
             inOtherHalf.remove(member);
         }
-        return this;
+        return eraseIfSynced();
     }
 
     private Behavior<Command> onLeave(Leave leave) {
@@ -270,7 +329,7 @@ public final class RedoWriter extends AbstractBehavior<RedoWriter.Command> {
             members.keySet().forEach(journal -> journal.tell(Journal.Signal.LEAVE));
             timers.cancel(Signal.LOOK);
         }
-        return this;
+        return eraseIfSynced();
     }
 
     private Behavior<Command> onStop() throws IOException {

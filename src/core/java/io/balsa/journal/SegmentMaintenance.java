@@ -1,9 +1,11 @@
 package io.balsa.journal;
 
 import io.balsa.model.EntryId;
+import io.balsa.protocol.Local;
 import io.balsa.storage.HistoryStore;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.StorageFullException;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -27,6 +29,15 @@ final class SegmentMaintenance {
     /** See {@link Journal.SaveCommitted}. */
     record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
 
+    /** See {@link Journal.SaveMark}. */
+    record SaveMark(Journal.SaveMark save) implements Command {}
+
+    /** Prepares a segment that the journal begins at once. Answered by {@link Journal.Prepared}. */
+    record PrepareNow(Optional<Journal.BeginPurge> purge, ActorRef<Journal.Command> replyTo) implements Command {}
+
+    /** Deletes the files of all dropped segments, and then sends the answer. */
+    record EndPurge(Local.PurgeStep answer, ActorRef<? super Local> replyTo) implements Command {}
+
     static Behavior<Command> create(SegmentedLog log) {
         return Behaviors.setup(context -> Behaviors.receive(Command.class)
                 .onMessage(Prepare.class, prepare -> {
@@ -43,7 +54,26 @@ final class SegmentMaintenance {
                     save.store().saveCommitted(save.entry());
                     return Behaviors.same();
                 })
+                .onMessage(SaveMark.class, mark -> {
+                    mark.save().storage().save(mark.save().mark());
+                    return Behaviors.same();
+                })
+                .onMessage(PrepareNow.class, prepare -> prepareNow(log, prepare))
+                .onMessage(EndPurge.class, end -> endPurge(log, end))
                 .build());
+    }
+
+    private static Behavior<Command> prepareNow(SegmentedLog log, PrepareNow prepare) {
+        prepare.purge().ifPresent(any -> log.purge().begin());
+        attempt(log);
+        prepare.replyTo().tell(new Journal.Prepared(prepare.purge()));
+        return Behaviors.same();
+    }
+
+    private static Behavior<Command> endPurge(SegmentedLog log, EndPurge end) {
+        log.purge().end();
+        end.replyTo().tell(end.answer());
+        return Behaviors.same();
     }
 
     private static Journal.Signal attempt(SegmentedLog log) {

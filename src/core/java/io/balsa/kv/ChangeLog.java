@@ -77,6 +77,12 @@ final class ChangeLog {
         }
     }
 
+    void forgetUpTo(long index) {
+        while (!changes.isEmpty() && changes.getFirst().index() <= index) {
+            removeOldest();
+        }
+    }
+
     /** Returns the changes that a query asks for, in their order; empty when this log does not have all of them. */
     Optional<List<Change>> find(KvQuery.Changes query) {
         long from = unchangedUntil(query);

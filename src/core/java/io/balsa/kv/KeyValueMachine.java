@@ -148,6 +148,12 @@ public final class KeyValueMachine
 
     @InternalApi
     @Override
+    public void forgetChanges(long index) {
+        state.changes().forgetUpTo(index);
+    }
+
+    @InternalApi
+    @Override
     public Set<Long> holders() {
         return state.expiries().sessions();
     }

@@ -62,6 +62,9 @@ public interface HostAware {
     /** Sets the limit for the heap that the machine uses besides its replicated state, in bytes. */
     default void limitCache(long bytes) {}
 
+    /** Drops what the machine remembers of the commands up to this index besides its replicated state. */
+    default void forgetChanges(long index) {}
+
     /**
      * Returns the first bytes of each kind of command that a leader accepts even when it is busy. The host asks a named
      * machine once, when the server starts.

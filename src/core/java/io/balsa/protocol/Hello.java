@@ -88,6 +88,7 @@ public record Hello(
      * @param skipCauses of the skipped commands, if any is known
      * @param wallMillis its clock in ms since 1970, if one of its state machines may keep the date
      * @param quotaOffer only from a node with shards; versions before 1.2.0 do not send it
+     * @param wantedEntry the index after its log, if it needs an entry there in order to purge its files
      */
     public record Replica(
             long quotaBytes,
@@ -106,7 +107,8 @@ public record Hello(
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> diverged,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<SkipCause>> skipCauses,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> wallMillis,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuotaOffer> quotaOffer) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuotaOffer> quotaOffer,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> wantedEntry) {
         /** The replica of a node that declares no shards. */
         public Replica(
                 long quotaBytes,
@@ -136,6 +138,7 @@ public record Hello(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
 
@@ -158,7 +161,8 @@ public record Hello(
                     diverged,
                     skipCauses,
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    wantedEntry);
         }
 
         /** Empty if the sender's version is too old to say. */

@@ -155,6 +155,24 @@ public sealed interface Local extends RaftMessage {
     record StoreFull(boolean full) implements Finding {}
 
     /**
+     * A worker has ended its step of a purge.
+     *
+     * @param run the number of that purge
+     * @param index as the request for the step describes it
+     * @param obstacle why the step is not done, for operators
+     */
+    record PurgeStep(long run, long index, Optional<String> obstacle) implements Finding {
+
+        public static PurgeStep done(long run, long index) {
+            return new PurgeStep(run, index, Optional.empty());
+        }
+
+        public static PurgeStep failed(long run, String obstacle) {
+            return new PurgeStep(run, 0, Optional.of(obstacle));
+        }
+    }
+
+    /**
      * Asks a leader to transfer its leadership, because its process is about to stop. Answered by {@link Resigned} as
      * soon as this server does not lead, which may be at once.
      */

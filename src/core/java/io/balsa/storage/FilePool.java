@@ -99,6 +99,21 @@ public final class FilePool {
         return true;
     }
 
+    /** Checks that the files of a received snapshot have arrived, and makes their names durable. */
+    void requireFiles(SnapshotFile received, List<StoreFile> arrived) throws IOException {
+        if (!received.files().equals(arrived)) {
+            throw new CorruptionException(received.name(), 0, "it lists other files than those that have arrived");
+        }
+        for (StoreFile file : arrived) {
+            if (!has(file)) {
+                throw new CorruptionException(received.name(), 0, "its file " + file.name() + " is gone");
+            }
+        }
+        if (!arrived.isEmpty()) {
+            force();
+        }
+    }
+
     /** Makes the names of all files durable. */
     void force() throws IOException {
         disk.forceDir(FOLDER);

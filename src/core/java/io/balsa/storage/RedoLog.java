@@ -50,6 +50,9 @@ public final class RedoLog implements Closeable {
     /** The {@link #neededFrom} of the newest synced block. */
     private long recordedFrom = 1;
 
+    /** For each half, the position from which on it has no records. */
+    private final int[] usedUpTo = new int[2];
+
     /** Bytes of the shard whose {@link RedoMark} has this stamp. */
     public record Stamped(long stamp, SegmentBytes part) {
         /** Returns the room that it takes in a block. */
@@ -177,16 +180,43 @@ public final class RedoLog implements Closeable {
      */
     public void append(List<Stamped> records) throws IOException {
         int size = RedoBlock.HEADER + records.stream().mapToInt(Stamped::bytes).sum();
+        if (!records.isEmpty()) {
+            int half = halfStart == HEADER ? 0 : 1;
+            usedUpTo[half] = Math.max(usedUpTo[half], end + size);
+        }
         file.write(
                 RedoBlock.encode(buffer.cleared(size), RedoBlock.place(id, end), sequence, neededFrom, records), end);
+        force();
+        end += size;
+        sequence++;
+        recordedFrom = neededFrom;
+    }
+
+    /** Returns whether the file has records, needed or not. */
+    public boolean hasRecords() {
+        return usedUpTo[0] > 0 || usedUpTo[1] > 0;
+    }
+
+    /** Overwrites all blocks from before the last {@link #turnOver} with zeros. The other half must be released. */
+    public void eraseOlder() throws IOException {
+        Invariant.check(neededFrom == firstOfHalf, "the other half of the redo log is still needed");
+        if (recordedFrom < neededFrom) {
+            append(List.of());
+        }
+        int half = halfStart == HEADER ? 0 : 1;
+        Segment.writeZeros(file, HEADER + (1 - half) * halfBytes, usedUpTo[1 - half]);
+        Segment.writeZeros(file, end, usedUpTo[half]);
+        force();
+        usedUpTo[1 - half] = 0;
+        usedUpTo[half] = Math.min(usedUpTo[half], end);
+    }
+
+    private void force() {
         try {
             file.force();
         } catch (IOException failed) {
             throw new StorageException("cannot sync the redo log", failed);
         }
-        end += size;
-        sequence++;
-        recordedFrom = neededFrom;
     }
 
     /** Returns whether anything but this process has removed or replaced the file. Looks at the disk. */

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -199,6 +200,17 @@ final class Segment implements Closeable {
             throw new CorruptionException(name, file.size(), "the file should have " + header.size() + " bytes");
         }
         return new Segment(file, header);
+    }
+
+    /** See {@link SegmentedLog#afterDeferred}. */
+    static OptionalLong afterDeferred(long index, List<Segment> all) {
+        Segment segment = holding(index, all);
+        if (index < segment.firstIndex()) {
+            return OptionalLong.of(segment.firstIndex());
+        }
+        return segment.wasDeferred()
+                ? OptionalLong.of(all.get(all.indexOf(segment) + 1).firstIndex())
+                : OptionalLong.empty();
     }
 
     static void close(List<Segment> all) throws IOException {

@@ -35,6 +35,7 @@ final class SegmentPool {
     private final Deque<Used> used = new ArrayDeque<>();
     private final Queue<Segment> dropped = new ConcurrentLinkedQueue<>();
     private volatile Spare next;
+    private boolean reuses = true;
 
     /**
      * The file of a dropped segment.
@@ -201,6 +202,24 @@ final class SegmentPool {
         return true;
     }
 
+    /** Deletes all files that have been segments, durably, and keeps no more of them until {@link #resumeReuse}. */
+    synchronized void stopReuse() throws IOException {
+        reuses = false;
+        while (!used.isEmpty()) {
+            disk.delete(used.remove().name());
+        }
+        if (next != null && next.isUsed()) {
+            next.file().close();
+            next = null;
+            deleteNext(disk);
+        }
+        disk.forceDir(Segment.FOLDER);
+    }
+
+    synchronized void resumeReuse() {
+        reuses = true;
+    }
+
     /** Closes all dropped segments, whose files were deleted already. */
     synchronized void forgetDropped() throws IOException {
         for (Segment segment = dropped.poll(); segment != null; segment = dropped.poll()) {
@@ -262,7 +281,7 @@ final class SegmentPool {
     }
 
     private boolean isReusable(long size) {
-        return size == options.segmentBytes() && (used.size() + 1L) * size <= options.reuseBytes();
+        return reuses && size == options.segmentBytes() && (used.size() + 1L) * size <= options.reuseBytes();
     }
 
     private long sizeOf(String name) throws IOException {

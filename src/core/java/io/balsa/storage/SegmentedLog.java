@@ -51,7 +51,7 @@ public final class SegmentedLog {
     /** End of a batch that was written only in part, because there was no room; 0 if there is none. */
     private int partialWriteEnd;
 
-    private interface DiskOperation {
+    interface DiskOperation {
         void run() throws IOException;
     }
 
@@ -303,14 +303,7 @@ public final class SegmentedLog {
      * not see damage in it either. Returns the first index of the log if the segment has been dropped meanwhile.
      */
     public OptionalLong afterDeferred(long index) {
-        List<Segment> all = segments;
-        Segment segment = Segment.holding(index, all);
-        if (index < segment.firstIndex()) {
-            return OptionalLong.of(segment.firstIndex());
-        }
-        return segment.wasDeferred()
-                ? OptionalLong.of(all.get(all.indexOf(segment) + 1).firstIndex())
-                : OptionalLong.empty();
+        return Segment.afterDeferred(index, segments);
     }
 
     /** Returns whether the current segment is half full and the next one is not prepared. */
@@ -327,8 +320,21 @@ public final class SegmentedLog {
         unlessFull("prepare a segment", segmentPool::prepare);
     }
 
-    int segmentCount() {
-        return segments.size();
+    /** Begins a segment, so that {@link #compact} can drop all present entries. A new, empty one stays. */
+    public void beginSegment() throws StorageFullException {
+        checkWorking();
+        clearPartialWrite();
+        if (tail().firstIndex() <= last.index() || tail().header().reused()) {
+            roll(0);
+        }
+    }
+
+    public LogPurge purge() {
+        return new LogPurge(this, segmentPool, disk);
+    }
+
+    List<Segment> segments() {
+        return segments;
     }
 
     void close() throws IOException {
@@ -450,7 +456,7 @@ public final class SegmentedLog {
         }
     }
 
-    private void attempt(String what, DiskOperation operation) {
+    void attempt(String what, DiskOperation operation) {
         try {
             operation.run();
         } catch (IOException e) {

@@ -42,6 +42,9 @@ final class SnapshotRetention {
     /** The index that the applier is known to have reached. It will restore no snapshot up to there. */
     private long passed;
 
+    /** The index of the last snapshot that has begun to arrive. */
+    private long arriving;
+
     private static final class Transfer {
         private final SnapshotFile snapshot;
         private final PackedSnapshot packed;
@@ -105,6 +108,10 @@ final class SnapshotRetention {
                         .flip());
     }
 
+    void receiving(EntryId last) {
+        arriving = last.index();
+    }
+
     /** A snapshot has got a new file under its name. */
     void replaced(EntryId last) {
         transfers.remove(last);
@@ -128,6 +135,31 @@ final class SnapshotRetention {
         obsolete.remove(added);
         obsolete.removeIf(last -> last.index() > passed || (!shared && last.equals(sent)));
         return obsolete;
+    }
+
+    /** See {@link SnapshotStore#keepOnly}. */
+    Optional<String> keepOnly(EntryId last, List<EntryId> all) throws IOException {
+        passed(last.index());
+        if (!all.get(0).equals(last) || arriving > last.index()) {
+            return Optional.of("it is receiving a snapshot; try again when it has caught up");
+        }
+        transfers.keySet().retainAll(List.of(last));
+        for (String plain : disk.list(SnapshotFile.FOLDER)) {
+            String name = SnapshotFile.FOLDER + "/" + plain;
+            boolean isOlder =
+                    SnapshotFile.entryIdOf(plain).filter(id -> !id.equals(last)).isPresent();
+            if (isOlder || name.endsWith(".damaged") || name.equals(SnapshotStore.RECEIVED)) {
+                disk.delete(name);
+            }
+        }
+        disk.forceDir(SnapshotFile.FOLDER);
+        if (!pool.isEmpty()) {
+            sweep(List.of(SnapshotFile.describe(disk, SnapshotFile.name(last))));
+            pool.force();
+        }
+        return open.stream().anyMatch(read -> !read.snapshot().last().equals(last))
+                ? Optional.of("a backup or a follower is reading an older snapshot; try again when that has ended")
+                : Optional.empty();
     }
 
     /** Deletes the files that belong to none of these snapshots, and are neither read nor expected. */

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 @InternalApi
 public final class SnapshotStore {
     private static final String OWN = SnapshotFile.FOLDER + "/own.draft";
-    private static final String RECEIVED = SnapshotFile.FOLDER + "/received.draft";
+    static final String RECEIVED = SnapshotFile.FOLDER + "/received.draft";
 
     private final Disk disk;
     private final String clusterId;
@@ -218,6 +218,7 @@ public final class SnapshotStore {
      * @throws StorageException when the disk failed
      */
     public synchronized IncomingSnapshot receive(EntryId last) {
+        retention.receiving(last);
         IncomingFiles files = new IncomingFiles(disk, pool, list -> expect(last, list));
         return attempt("receive a snapshot", () -> new IncomingSnapshot(disk, RECEIVED, last, files));
     }
@@ -238,27 +239,13 @@ public final class SnapshotStore {
         return attempt("accept a snapshot", () -> {
             incoming.force();
             try {
-                requireFiles(verified(incoming.draft(), incoming.last()), incoming.files());
+                pool.requireFiles(verified(incoming.draft(), incoming.last()), incoming.files());
             } catch (CorruptionException | FolderRefusedException e) {
                 disk.delete(incoming.draft());
                 throw new CorruptionException(incoming.draft(), 0, e.getMessage());
             }
             return publishDraft(incoming.draft(), incoming.last(), keep);
         });
-    }
-
-    private void requireFiles(SnapshotFile received, List<StoreFile> arrived) throws IOException {
-        if (!received.files().equals(arrived)) {
-            throw new CorruptionException(received.name(), 0, "it lists other files than those that have arrived");
-        }
-        for (StoreFile file : arrived) {
-            if (!pool.has(file)) {
-                throw new CorruptionException(received.name(), 0, "its file " + file.name() + " is gone");
-            }
-        }
-        if (!arrived.isEmpty()) {
-            pool.force();
-        }
     }
 
     /**
@@ -412,6 +399,23 @@ public final class SnapshotStore {
         }
         try (OpenSnapshot snapshot = newest.get()) {
             return attempt("check a file of a snapshot", () -> pool.checkOneOf(snapshot.files()));
+        }
+    }
+
+    /**
+     * Deletes all snapshots but this one, with their files, even if a follower is reading them. This one is checked
+     * first, because it will be the only copy of the state.
+     *
+     * @return why other snapshots or their files are left, for operators
+     */
+    public Optional<String> keepOnly(EntryId last) {
+        try {
+            attempt("check a snapshot", () -> verified(SnapshotFile.name(last), last));
+        } catch (CorruptionException damage) {
+            return Optional.of("its new snapshot is damaged; check its disk: " + damage.getMessage());
+        }
+        synchronized (this) {
+            return attempt("delete old snapshots", () -> retention.keepOnly(last, ids()));
         }
     }
 

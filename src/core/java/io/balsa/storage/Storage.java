@@ -35,6 +35,7 @@ public final class Storage implements AutoCloseable {
     private final boolean finishedTruncation;
     private final boolean replayed;
     private final Optional<String> acceptedLoss;
+    private final PurgeMark purgeMark;
 
     /**
      * An end of the log that was only half written when the server crashed. Recovery has cut it off.
@@ -79,6 +80,7 @@ public final class Storage implements AutoCloseable {
         snapshot = snapshotRecovery.find();
         damagedSnapshot = snapshotRecovery.warning();
         acceptedLoss = saved.lossIn(log.terms());
+        purgeMark = PurgeMark.read(disk, identity.storageId());
         historyStore.align(log.terms());
         disk.forceDir("");
     }
@@ -163,6 +165,16 @@ public final class Storage implements AutoCloseable {
     /** Looks whether the newest segment still has its name, as its own sync does. Any thread may call this. */
     public void checkNewestSegment() {
         guard().ifPresent(GuardedDisk::checkNewestSegment);
+    }
+
+    /** Returns the mark that the folder had when it was opened. */
+    public PurgeMark purgeMark() {
+        return purgeMark;
+    }
+
+    /** One thread at a time may call this. */
+    public void save(PurgeMark mark) {
+        mark.write(disk, identity.storageId());
     }
 
     /** Returns the store for term and vote. */
@@ -287,7 +299,7 @@ public final class Storage implements AutoCloseable {
         String behind = snapshot.map(
                         file -> ", snapshot up to " + file.snapshot().last())
                 .orElse("");
-        return found + behind + ", " + log.segmentCount() + " segments, term "
+        return found + behind + ", " + log.segments().size() + " segments, term "
                 + hardStateStore.current().currentTerm() + ", in " + folder;
     }
 

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * @param chain checksum of the header that is then the last one; not recorded in the file
  */
 record Truncation(long segment, int position, ByteBuffer kept, int chain) {
-    private static final String FILE = Segment.FOLDER + "/truncation";
+    static final String FILE = Segment.FOLDER + "/truncation";
     private static final int MAGIC = 0x42435554;
     private static final int CHECKED_FROM = 8;
     private static final int HEADER = 28;

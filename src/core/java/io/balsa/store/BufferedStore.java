@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +31,9 @@ public final class BufferedStore {
 
     /** One call of a machine cannot be interrupted, so it may exceed the buffer by this much when the disk is full. */
     private static final long MOST_EXCESS = 32 << 20;
+
+    /** No {@link Space} has this key, which would be the length of a name without the name. */
+    private static final byte[] UNUSED_KEY = {(byte) 0xFF};
 
     private final Optional<StoreParts> parts;
 
@@ -223,6 +227,29 @@ public final class BufferedStore {
         Checkpoint checkpoint = new Checkpoint(parts.orElseThrow(), to);
         to.add(checkpoint::take);
         return checkpoint;
+    }
+
+    /**
+     * Begins to remove from the engine's tables what has been deleted or overwritten so far, and returns at once. Call
+     * {@link #endCompaction} when another thread has completed the result.
+     */
+    public Engine.Compaction compaction() {
+        EngineWriter to = writer.orElseThrow();
+        handOver(to);
+        AtomicReference<Engine.Compaction> begun = new AtomicReference<>();
+        to.add(engine -> begun.set(engine.compaction()));
+        return () -> {
+            to.failure().rethrow();
+            if (to.isFull()) {
+                throw new StorageFullException("no room for the state on disk");
+            }
+            return begun.get() != null && to.attempt(begun.get()::attempt);
+        };
+    }
+
+    /** Gives the next checkpoint a write, by which the engine replaces the list that names keys of its old tables. */
+    public void endCompaction() {
+        write(UNUSED_KEY, null);
     }
 
     /** Writes that can be taken back. They all stay on the heap until it is closed, so too many of them fail. */

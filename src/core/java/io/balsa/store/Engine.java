@@ -100,6 +100,18 @@ public interface Engine extends AutoCloseable {
         public static final Stats NONE = new Stats(0, 0, 0);
     }
 
+    /** The removal of deleted and overwritten pairs from an engine's tables. Writes and reads go on meanwhile. */
+    interface Compaction {
+
+        /**
+         * Rewrites the tables, which may take long. Any one thread may call this.
+         *
+         * @return false if it must be called again later, for instance because an older view is still open
+         * @throws StorageFullException when there is no room for a second copy of the tables
+         */
+        boolean attempt() throws StorageFullException;
+    }
+
     /** Returns the content after all writes so far. */
     View view();
 
@@ -124,6 +136,12 @@ public interface Engine extends AutoCloseable {
      * @param names the files whose content to read; the others were verified for an earlier checkpoint
      */
     void verify(String folder, List<String> names);
+
+    /**
+     * Returns the compaction of all writes so far. After it, one more write and a checkpoint, no file of the engine has
+     * a key or value that these writes have removed or replaced.
+     */
+    Compaction compaction();
 
     Stats stats();
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -47,7 +48,17 @@ final class RocksEngine implements Engine {
     private Optional<RuntimeException> end = Optional.empty();
 
     /** Whether RocksDB has met a quota. It takes that for a broken disk, and never writes again. */
-    private boolean halted;
+    private volatile boolean halted;
+
+    /** The options of the running {@link #compact}, by which {@link #close} cancels it. Guarded by this. */
+    private Optional<CompactRangeOptions> compacting = Optional.empty();
+
+    private boolean closing;
+
+    /** A compaction with options that the engine owns. */
+    interface Rewrite {
+        void run(RocksDB database, CompactRangeOptions options) throws RocksDBException;
+    }
 
     /** A call of the library. */
     interface NativeCall<T> {
@@ -192,6 +203,57 @@ final class RocksEngine implements Engine {
     }
 
     @Override
+    public Compaction compaction() {
+        return new RocksCompaction(this, read(() -> database.getLatestSequenceNumber()));
+    }
+
+    boolean hasViewBefore(long sequence) {
+        return read(() -> views.stream().anyMatch(view -> view.isBefore(sequence)));
+    }
+
+    List<String> tableFiles() throws IOException {
+        return disk.list(folder).stream().filter(name -> name.endsWith(TABLE)).toList();
+    }
+
+    /** The last snapshot keeps the old tables, so the new ones need room of their own. */
+    void compact(Rewrite rewrite) throws StorageFullException {
+        long needed = stats().tableBytes() + reserve();
+        if (halted || read(disk::room) < needed) {
+            throw new StorageFullException(
+                    "rewriting the state on disk needs " + (needed >> 20) + " MiB of free space");
+        }
+        repeat(this::flushUnlessStopped);
+        try (CompactRangeOptions cancellable = new CompactRangeOptions()) {
+            change(() -> runCancellable(rewrite, cancellable));
+        }
+    }
+
+    private boolean runCancellable(Rewrite rewrite, CompactRangeOptions cancellable) throws RocksDBException {
+        setCompacting(Optional.of(cancellable));
+        try {
+            rewrite.run(database, cancellable);
+            return true;
+        } catch (RocksDBException e) {
+            if (cancellable.canceled()) {
+                throw new CancellationException("the engine is closed");
+            }
+            throw e;
+        } finally {
+            setCompacting(Optional.empty());
+        }
+    }
+
+    private synchronized void setCompacting(Optional<CompactRangeOptions> now) {
+        compacting = now;
+        compacting.ifPresent(running -> running.setCanceled(closing));
+    }
+
+    private synchronized void cancelCompaction() {
+        closing = true;
+        setCompacting(compacting);
+    }
+
+    @Override
     public Stats stats() {
         return read(() -> new Stats(
                 database.getLongProperty("rocksdb.live-sst-files-size"),
@@ -252,7 +314,7 @@ final class RocksEngine implements Engine {
         calls.writeLock().lock();
         try {
             long newest = read(() -> database.getLatestSequenceNumber());
-            if (!views.stream().allMatch(view -> view.isAt(newest))) {
+            if (hasViewBefore(newest)) {
                 throw new StorageFullException("the engine has lacked room, and waits for the end of a query");
             }
             reopen();
@@ -295,7 +357,7 @@ final class RocksEngine implements Engine {
         }
     }
 
-    private Set<String> tables() {
+    Set<String> tables() {
         return Checkpoints.tablesOf(database.getLiveFilesMetaData()).keySet();
     }
 
@@ -307,6 +369,7 @@ final class RocksEngine implements Engine {
     /** Each native object is freed only by its first close. */
     @Override
     public void close() {
+        cancelCompaction();
         calls.writeLock().lock();
         try {
             end = Optional.of(new CancellationException("the engine is closed"));

@@ -47,7 +47,7 @@ final class RocksOptions implements AutoCloseable {
         this.memoryBytes = memoryBytes;
         long buffer = Math.min(memoryBytes / 8, 128 * MIB);
         this.memory = memory;
-        this.database = withFileChecksums()
+        this.database = withNamedOptions()
                 .setCreateIfMissing(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setWriteBufferSize(buffer)
@@ -59,7 +59,8 @@ final class RocksOptions implements AutoCloseable {
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setMaxBackgroundJobs(2)
                 .setBytesPerSync(MIB) // a large sync would make those of the Raft log wait
-                .setMaxManifestFileSize(MIB) // each checkpoint copies it
+                .setMaxManifestFileSize(1) // each change begins a new one, without the keys of deleted tables
+                .setManifestPreallocationSize(0)
                 .setMaxOpenFiles(512)
                 .setSkipStatsUpdateOnDbOpen(true)
                 .setAvoidFlushDuringShutdown(true)
@@ -71,11 +72,12 @@ final class RocksOptions implements AutoCloseable {
         database.setTablePropertiesCollectorFactory(List.of(removals));
     }
 
-    /** The Java API has no setter for that option. */
-    private static Options withFileChecksums() {
-        Properties checksums = new Properties();
-        checksums.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
-        try (DBOptions general = DBOptions.getDBOptionsFromProps(checksums);
+    /** The Java API has no setters for these options. */
+    private static Options withNamedOptions() {
+        Properties named = new Properties();
+        named.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
+        named.setProperty("max_manifest_space_amp_pct", "0");
+        try (DBOptions general = DBOptions.getDBOptionsFromProps(named);
                 ColumnFamilyOptions family = new ColumnFamilyOptions()) {
             return new Options(general, family);
         }

@@ -24,6 +24,9 @@ final class RocksView implements Engine.View {
     private Snapshot snapshot;
     private ReadOptions reading;
 
+    /** That of the snapshot, which another thread may free at any moment. */
+    private volatile long sequence;
+
     RocksView(RocksEngine engine, RocksDB database) {
         this.engine = engine;
         take(database);
@@ -33,11 +36,12 @@ final class RocksView implements Engine.View {
     void take(RocksDB open) {
         database = open;
         snapshot = open.getSnapshot();
+        sequence = snapshot.getSequenceNumber();
         reading = new ReadOptions().setSnapshot(snapshot);
     }
 
-    boolean isAt(long sequence) {
-        return snapshot.getSequenceNumber() == sequence;
+    boolean isBefore(long other) {
+        return sequence < other;
     }
 
     @Override

@@ -46,6 +46,7 @@ final class GrowingMessagesTest {
             "Hello.replica.skipCauses",
             "Hello.replica.wallMillis",
             "Hello.replica.quotaOffer",
+            "Hello.replica.wantedEntry",
             "Hello.replica.shards.machines",
             "Hello.replica.shards.led.0.replaying",
             "Hello.replica.shards.led.0.obstacle",

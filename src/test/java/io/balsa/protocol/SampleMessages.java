@@ -308,6 +308,7 @@ public final class SampleMessages {
                 Optional.of(true),
                 Optional.of(List.of(new SkipCause(7, -3))),
                 Optional.of(1_800_000_000_000L),
-                Optional.of(new QuotaOffer(new QuotaOffer.Room(1, 2, 3, 4), QuotaOffer.Room.fixed(5))));
+                Optional.of(new QuotaOffer(new QuotaOffer.Room(1, 2, 3, 4), QuotaOffer.Room.fixed(5))),
+                Optional.of(11L));
     }
 }

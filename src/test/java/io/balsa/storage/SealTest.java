@@ -56,10 +56,10 @@ final class SealTest {
         log.append(1, TestFolder.entries(1, 40, 1));
         log.sync();
         log.seal();
-        int before = log.segmentCount();
+        int before = log.segments().size();
         log.append(1, TestFolder.entries(41, 80, 1));
         log.sync();
-        assertThat(log.segmentCount()).isGreaterThan(before);
+        assertThat(log.segments().size()).isGreaterThan(before);
 
         disk.crashPower(new SplittableRandom(seed));
 

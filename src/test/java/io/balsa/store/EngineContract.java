@@ -13,6 +13,7 @@ import io.balsa.storage.StorageFullException;
 import io.balsa.store.StoreView.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -58,6 +59,49 @@ public abstract class EngineContract {
     @AfterEach
     void close() {
         engine.close();
+    }
+
+    /** Random bytes stay as they are in a compressed table. The key is the lowest, so that a manifest names it. */
+    @Test
+    void afterACompactionNoFileHasARemovedKeyOrAReplacedValue() throws IOException {
+        byte[] key = KeyRange.join(new byte[8], Pairs.noise(random, 32));
+        byte[] value = Pairs.noise(random, 32);
+        byte[] other = {0, 0, 0, 0, 0, 0, 0, 1};
+        engine.write(List.of(new StoreView.Entry(key, other), new StoreView.Entry(other, value))
+                .iterator());
+        engine.checkpoint("store/checkpoint");
+        Engine.View older = engine.view();
+        engine.write(List.of(new StoreView.Entry(key, Engine.DELETED), new StoreView.Entry(other, other))
+                .iterator());
+        assertThat(List.of(filesWith(key), filesWith(value))).noneMatch(List::isEmpty);
+        disk().clear("store/checkpoint");
+
+        Engine.Compaction compaction = engine.compaction();
+        boolean isDone = compaction.attempt();
+        assertThat(older.find(other)).isEqualTo(value);
+        older.close();
+        assertThat(isDone || compaction.attempt()).isTrue();
+        engine.write(
+                List.of(new StoreView.Entry(new byte[] {-1}, Engine.DELETED)).iterator());
+        engine.checkpoint("store/checkpoint");
+
+        assertThat(List.of(filesWith(key), filesWith(value)))
+                .allSatisfy(files -> assertThat(files).isEmpty());
+        assertThat(engine.view().find(other)).isEqualTo(other);
+    }
+
+    private List<String> filesWith(byte[] bytes) throws IOException {
+        String end = new String(bytes, bytes.length - 24, 24, StandardCharsets.ISO_8859_1);
+        List<String> found = new ArrayList<>();
+        for (String dir : List.of("store/work", "store/checkpoint")) {
+            for (String name : disk().list(dir)) {
+                String content = StandardCharsets.ISO_8859_1
+                        .decode(disk().content(dir + "/" + name))
+                        .toString();
+                found.addAll(content.contains(end) ? List.of(dir + "/" + name) : List.of());
+            }
+        }
+        return found;
     }
 
     @Test

@@ -110,6 +110,15 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
     public record TakeSnapshot() implements ApplierMessage {}
 
     /**
+     * Removes what has been deleted or overwritten so far from the state on disk, if there is any. Answered by a {@link
+     * Local.PurgeStep} with the index from which on a snapshot of this server has none of it.
+     */
+    public record CompactState(long run) implements ApplierMessage {}
+
+    /** Makes the machines forget their history of changes up to this index, which watchers could still read. */
+    public record ForgetChanges(long index) implements ApplierMessage {}
+
+    /**
      * Reports that the snapshot in progress was saved or has failed.
      *
      * @param size its size in bytes; empty when it has failed
@@ -186,6 +195,8 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
                 .onMessage(Subscribe.class, subscribe -> run(() -> subscriptions.add(subscribe.request())))
                 .onMessage(Install.class, this::onInstall)
                 .onMessage(TakeSnapshot.class, take -> run(snapshots::take))
+                .onMessage(CompactState.class, compact -> run(() -> snapshots.compactState(compact.run(), lastApplied)))
+                .onMessage(ForgetChanges.class, forget -> run(() -> state.forgetChanges(forget.index())))
                 .onMessage(SnapshotEnded.class, ended -> run(() -> snapshots.ended(ended.size())))
                 .onMessage(Skip.class, this::onSkip)
                 .onMessage(MachinesMissing.class, now -> run(() -> snapshots.setMissingMachines(now.names())))
@@ -237,6 +248,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         state.restore(snapshot, snapshots);
         parts.applied().uses(sessions.usage());
         lastApplied = snapshot.last().index();
+        parts.applied().changedAt(state.lastChange());
         state.replay().restored(lastApplied);
         poison.restored(lastApplied, snapshot.members());
         commitIndex = Math.max(commitIndex, lastApplied);
@@ -330,6 +342,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         }
         due.forEach(entry -> applyOrStop(entry, due));
         lastApplied = due.last().index();
+        parts.applied().changedAt(state.lastChange());
         snapshots.applied(due);
         subscriptions.applied(due, commitIndex);
     }

@@ -125,7 +125,7 @@ final class MachineSnapshots {
         if (missed.areAny()) {
             return "this node lacks a state machine that another has; run client.sh diagnose";
         } else if (!store.isUsable()) {
-            return "the state on disk is damaged, or waits for room; run client.sh diagnose";
+            return StoreHost.UNUSABLE;
         }
         return poison.allowsSnapshot()
                 ? "this node has not applied its log yet, which needs a leader; try again when it has one"
@@ -164,6 +164,14 @@ final class MachineSnapshots {
         context.log().error("No snapshot is taken, because {}", reason);
         raft.tell(new Local.StateUnreadable(name));
         throw new UnreadableStateException(reason);
+    }
+
+    /** See {@link Applier.CompactState}. */
+    void compactState(long run, long lastApplied) {
+        store.compact(obstacle -> {
+            long cleanFrom = store.mayHaveFiles() ? Math.max(lastApplied, policy.covered() + 1) : lastApplied;
+            raft.tell(new Local.PurgeStep(run, cleanFrom, obstacle));
+        });
     }
 
     /** Ends the snapshot in progress. If it has failed, the next one waits for {@link #retry}. */

@@ -32,6 +32,7 @@ final class ReplicatedState {
     private final EffectHost effects;
     private final IgnoredCommands ignored;
     private int formatLevel;
+    private long lastChange;
 
     ReplicatedState(
             ApplierContext context,
@@ -68,6 +69,7 @@ final class ReplicatedState {
     /** Replaces the state by that of a snapshot, unless the disk is damaged or full; see {@link StoreHost#restore}. */
     void restore(Snapshot snapshot, MachineSnapshots snapshots) {
         ignored.restored(snapshot.last().index());
+        lastChange = snapshot.last().index();
         store.restore(snapshot, () -> {
             useFormats(snapshot.members().formatLevel(), snapshot.last().index());
             useKeys(snapshot.members());
@@ -85,11 +87,30 @@ final class ReplicatedState {
             effects.stamp(entry, empty.date().get());
         }
         try {
-            sessions.begin(entry.index(), entry.time());
+            begin(entry);
             applyPayload(entry, suspend);
         } catch (DueHandlerException failure) {
             throw poison.failed(entry.index(), failure.machine(), failure);
         }
+    }
+
+    private void begin(LogEntry entry) {
+        boolean isEmpty = entry.payload() instanceof Payload.NoOp || entry.payload() instanceof Payload.Verify;
+        boolean mayChange = !isEmpty || entry.time() >= sessions.nextExpiry();
+        int open = sessions.count();
+        sessions.begin(entry.index(), entry.time());
+        if (mayChange || sessions.count() != open) {
+            lastChange = entry.index();
+        }
+    }
+
+    /** Returns the last entry that may have changed the state. An empty one does so only if something expires at it. */
+    long lastChange() {
+        return lastChange;
+    }
+
+    void forgetChanges(long index) {
+        machine.members().all().forEach(member -> member.aware().forgetChanges(index));
     }
 
     private void applyPayload(LogEntry entry, Runnable suspend) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 @InternalApi
 public final class AppliedIndex {
     private volatile long index;
+    private volatile long lastChange;
     private volatile long generation;
     private volatile long date;
     private volatile long nextExpiry = SessionMachine.NEVER;
@@ -85,6 +86,15 @@ public final class AppliedIndex {
 
     public void inGeneration(long next) {
         generation = next;
+    }
+
+    /** Returns the last applied entry that may have changed the state. It is never older than {@link #get}. */
+    public long lastChange() {
+        return lastChange;
+    }
+
+    public void changedAt(long entry) {
+        lastChange = entry;
     }
 
     public void advance(long to) {

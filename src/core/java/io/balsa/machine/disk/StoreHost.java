@@ -24,16 +24,20 @@ import io.balsa.storage.StorageFullException;
 import io.balsa.storage.StoreFile;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.Checkpoint;
+import io.balsa.store.Engine;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
 import io.balsa.store.StoreParts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -58,6 +62,11 @@ public final class StoreHost {
     /** A shard that applies nothing checks the room so many times less often. */
     private static final int SLOWER_WHEN_IDLE = 20;
 
+    /** Why the state is not {@link #isUsable usable}, for operators. */
+    public static final String UNUSABLE = "the state on disk is damaged, or waits for room; run client.sh diagnose";
+
+    private static final Duration COMPACTION_PAUSE = Duration.ofMillis(50);
+
     private final ApplierParts parts;
     private final Settings.Store settings;
     private final SnapshotStore snapshots;
@@ -69,6 +78,7 @@ public final class StoreHost {
     private final List<Space> spaces = new ArrayList<>();
     private final boolean inUse;
     private boolean withFiles;
+    private boolean restoredFiles;
     private boolean snapshotUrgent;
     private boolean damageReported;
     private boolean shortOfRoom;
@@ -282,6 +292,7 @@ public final class StoreHost {
      */
     public void restore(Snapshot snapshot, Runnable machineRestore) {
         List<StoreFile> files = snapshots.filesOf(snapshot.last());
+        restoredFiles = !files.isEmpty();
         awaited = Optional.empty();
         damageReported = false;
         snapshotUrgent = false;
@@ -321,12 +332,55 @@ public final class StoreHost {
     }
 
     public void snapshotSaved() {
+        restoredFiles = false;
         snapshotUrgent = false;
     }
 
     /** Begins the checkpoint for a snapshot, if that has files. */
     public Optional<Checkpoint> checkpoint() {
         return withFiles ? Optional.of(store.checkpoint()) : Optional.empty();
+    }
+
+    /** Returns whether the newest snapshot or the next one may have files of an engine. */
+    public boolean mayHaveFiles() {
+        return inUse || restoredFiles;
+    }
+
+    /**
+     * Removes what has been deleted or overwritten so far from the engine, in the background.
+     *
+     * @param then gets the obstacle, if there was one, on the applier's thread
+     */
+    public void compact(Consumer<Optional<String>> then) {
+        if (!isUsable()) {
+            then.accept(Optional.of(UNUSABLE));
+        } else if (inUse) {
+            attempt(store.compaction(), then);
+        } else {
+            then.accept(Optional.empty());
+        }
+    }
+
+    private void attempt(Engine.Compaction compaction, Consumer<Optional<String>> then) {
+        context.inBackground(() -> {
+            try {
+                return compaction.attempt()
+                        ? () -> endCompaction(then)
+                        : () -> context.timers()
+                                .startSingleTimer(new Task(() -> attempt(compaction, then)), COMPACTION_PAUSE);
+            } catch (StorageFullException | CorruptionException | StorageException | CancellationException e) {
+                return () -> then.accept(Optional.of(e.getMessage())); // poll deals with a failure of the engine
+            }
+        });
+    }
+
+    private void endCompaction(Consumer<Optional<String>> then) {
+        try {
+            store.endCompaction();
+        } catch (RuntimeException e) {
+            requireDamage(e);
+        }
+        then.accept(isUsable() ? Optional.empty() : Optional.of(UNUSABLE));
     }
 
     public BufferedStore.Trial trial() {

@@ -94,6 +94,11 @@ public final class SnapshotPolicy {
         return entries > 0;
     }
 
+    /** Returns the last index of the newest snapshot, or of the one in progress. */
+    public long covered() {
+        return covered.index();
+    }
+
     /** Returns the metadata of a snapshot taken now; empty when nothing new was applied, or no configuration yet. */
     public Optional<Snapshot> next() {
         return last.equals(covered) ? Optional.empty() : configuration.map(entry -> new Snapshot(last, time, entry));

@@ -53,6 +53,9 @@ public final class SnapshotWriter {
     /** Deletes the draft, because a newer snapshot was installed. Answered by {@link Local.SnapshotFailed}. */
     public record Discard(EntryId last) implements Command {}
 
+    /** Deletes all other snapshots. Answered by {@link Local.PurgeStep}. */
+    public record KeepOnly(long run, EntryId last) implements Command {}
+
     /**
      * Hashes a frozen state, at the same rate as a snapshot is written.
      *
@@ -80,6 +83,7 @@ public final class SnapshotWriter {
                     .onMessage(Finish.class, writer::onFinish)
                     .onMessage(Publish.class, writer::onPublish)
                     .onMessage(Discard.class, writer::onDiscard)
+                    .onMessage(KeepOnly.class, writer::onKeepOnly)
                     .onMessage(Digest.class, writer::onDigest)
                     .build();
         });
@@ -106,6 +110,11 @@ public final class SnapshotWriter {
     private Behavior<Command> onPublish(Publish publish) {
         long bytes = store.publish(publish.snapshot().last(), limits.keep()).bytes();
         raft.tell(new Local.SnapshotSaved(publish.snapshot(), bytes));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onKeepOnly(KeepOnly keep) {
+        raft.tell(new Local.PurgeStep(keep.run(), keep.last().index(), store.keepOnly(keep.last())));
         return Behaviors.same();
     }
 

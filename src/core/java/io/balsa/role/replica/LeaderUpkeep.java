@@ -17,6 +17,7 @@ import io.balsa.role.state.Replica;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /** What a leader appends for the replicas of all members, and in which order. */
 final class LeaderUpkeep implements Replica.Upkeep {
@@ -85,6 +86,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
             keepQuota();
             keepShards();
             keepReplicas();
+            keepPurges();
             learners.tick();
             dates.tick();
             waiters.tick();
@@ -93,7 +95,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
 
     @Override
     public long untilWork() {
-        if (own.store.damagedSnapshot() >= 0) {
+        if (own.store.damagedSnapshot() >= 0 || isEntryWanted()) {
             return 0;
         }
         SortedMap<NodeId, Hello.Replica> heard = own.others.ofMembers();
@@ -133,6 +135,22 @@ final class LeaderUpkeep implements Replica.Upkeep {
         if (leader.untilEntryFor(applied.nextExpiry()) == 0) {
             propose(new Payload.NoOp());
         }
+    }
+
+    /** A member that purges its files needs an entry after its last snapshot, even in an idle group. */
+    private void keepPurges() {
+        if (isEntryWanted()) {
+            propose(new Payload.NoOp());
+        }
+    }
+
+    private boolean isEntryWanted() {
+        return Stream.concat(
+                        own.purge.wantedEntry().stream(),
+                        own.others
+                                .otherMembers()
+                                .flatMap(id -> own.others.of(id).flatMap(Hello.Replica::wantedEntry).stream()))
+                .anyMatch(index -> index == node.log().last().index() + 1);
     }
 
     private void keepQuota() {

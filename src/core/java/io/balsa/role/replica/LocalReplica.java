@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -49,6 +50,7 @@ public final class LocalReplica implements Replica {
     final Placement placement;
     final PeerMachines machines;
     final VoterClocks clocks;
+    final Purge purge;
 
     /** The state machines in which a comparison can prove that a replica is wrong. */
     final Set<String> exactDigests;
@@ -114,6 +116,7 @@ public final class LocalReplica implements Replica {
         this.clocks = new VoterClocks(node, code.dateUse());
         this.effectAlarms = new EffectAlarms(node);
         this.greetingNumber = new GreetingNumber(node);
+        this.purge = new Purge(node, applied);
     }
 
     /** Counts the ticks and the greetings of peers. */
@@ -252,7 +255,8 @@ public final class LocalReplica implements Replica {
                 Optional.of(node.committedConfiguration().decisions().skipCauses())
                         .filter(causes -> !causes.isEmpty()),
                 clocks.own(),
-                quotas.offer());
+                quotas.offer(),
+                purge.wantedEntry());
     }
 
     @Override
@@ -344,8 +348,15 @@ public final class LocalReplica implements Replica {
             store.onUnreadable(found);
         } else if (finding instanceof Local.SnapshotDamaged found) {
             store.onSnapshotDamaged(found);
+        } else if (finding instanceof Local.PurgeStep step) {
+            purge.onStep(step);
         }
         greet.run();
+    }
+
+    @Override
+    public void takeCleanSnapshot(long index, Consumer<Optional<String>> then) {
+        purge.takeCleanSnapshot(index, then);
     }
 
     @Override
@@ -367,6 +378,7 @@ public final class LocalReplica implements Replica {
     @Override
     public void onInstalled(long index) {
         replacedAt = index;
+        purge.onInstalled();
         digestCheck.forgetDigests();
         if (refill.isUnderWay()) {
             digestCheck.differences().clear();
@@ -389,6 +401,7 @@ public final class LocalReplica implements Replica {
         measureEffects();
         clocks.compare(effects.reports());
         quotas.tick();
+        purge.tick();
         List<Alarm> alarms = alarms();
         alarmLog.update(alarms);
         placement.tick(alarms);
@@ -408,7 +421,7 @@ public final class LocalReplica implements Replica {
         return alarmLog.isAnyRaised() || clocks.hasProblem() || quotas.hasWork() || placement.hasWork()
                 ? 0
                 : Math.min(
-                        greetingNumber.untilChange(),
+                        Math.min(greetingNumber.untilChange(), purge.untilWork()),
                         EffectAlarms.untilOverdue(node.measures().effects()));
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * Decides when a snapshot becomes valid and which part of the log it replaces (§7). A snapshot of this server's own
@@ -29,6 +30,7 @@ public final class LogCompaction {
     private final Workers workers;
     private final Settings.Snapshots limits;
     private final List<AdminRequest.TriggerSnapshot> waiting = new ArrayList<>();
+    private final List<Consumer<Optional<String>>> listeners = new ArrayList<>();
     private Optional<Snapshot> newest;
     private Optional<Snapshot> written = Optional.empty();
 
@@ -58,6 +60,16 @@ public final class LogCompaction {
         }
         waiting.removeIf(request::equals); // a repeated request
         waiting.add(request);
+        workers.applier().tell(new Applier.TakeSnapshot());
+    }
+
+    /**
+     * Takes a snapshot, unless one is in progress or nothing is new.
+     *
+     * @param then gets the reason if the snapshot has failed
+     */
+    public void take(Consumer<Optional<String>> then) {
+        listeners.add(then);
         workers.applier().tell(new Applier.TakeSnapshot());
     }
 
@@ -156,6 +168,9 @@ public final class LogCompaction {
     private void answerAll(Optional<String> refusal) {
         waiting.forEach(request -> answer(request, refusal));
         waiting.clear();
+        List<Consumer<Optional<String>>> told = List.copyOf(listeners);
+        listeners.clear();
+        told.forEach(listener -> listener.accept(refusal));
     }
 
     private void answer(AdminRequest.TriggerSnapshot request, Optional<String> refusal) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -74,6 +75,15 @@ public interface Replica {
 
     /** The host of the state machine reports a finding, such as a digest, a failing command or a damaged file. */
     void onFinding(Local.Finding finding);
+
+    /**
+     * Makes sure that the newest snapshot includes a committed entry, and has no byte that the entries up to there have
+     * deleted or overwritten. State on disk is compacted for that, which may take minutes. The log stays as it is.
+     *
+     * @param then is called once, by the raft actor: with the reason if there is no such snapshot. State on disk may
+     *     need a new entry first, so it is not called while the group has no leader
+     */
+    void takeCleanSnapshot(long index, Consumer<Optional<String>> then);
 
     /** This follower has found its leader. */
     void onLeaderFound(NodeId leader);

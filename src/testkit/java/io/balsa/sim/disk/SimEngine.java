@@ -299,6 +299,24 @@ public final class SimEngine implements Engine {
     }
 
     @Override
+    public Compaction compaction() {
+        return () -> {
+            change(this::compactAll);
+            return true;
+        };
+    }
+
+    private void compactAll() throws IOException {
+        flush(memtable);
+        if (tables.size() == 1) {
+            flush(memtable); // only a merge drops removed keys
+        }
+        while (tables.size() > 1) {
+            compact();
+        }
+    }
+
+    @Override
     public Stats stats() {
         return read(() -> new Stats(
                 tables.stream().mapToLong(SimTable::size).sum(),

@@ -1,0 +1,245 @@
+package io.balsa.role.replica;
+
+import io.balsa.journal.Journal;
+import io.balsa.machine.apply.Applier;
+import io.balsa.machine.context.AppliedIndex;
+import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.protocol.Local;
+import io.balsa.role.state.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Removes deleted and overwritten data from all files of this server, in any role. Each step leaves a folder that
+ * ordinary snapshots and compaction could have left, so a crash needs no recovery of its own: the purge begins again.
+ * Commands go on meanwhile.
+ */
+final class Purge {
+
+    /** A purge that no operator has asked for goes on without a new entry after this time. */
+    private static final Duration ENTRY_WAIT = Duration.ofSeconds(5);
+
+    /** The pause after a failure doubles at most this often. */
+    private static final int MOST_DOUBLINGS = 6;
+
+    /** What a purge waits for, in this order. A clean snapshot alone needs only three of the steps. */
+    private enum Step {
+        NONE,
+        /** A new entry is applied, at which all that has expired leaves the state, such as the replies of sessions. */
+        ENTRY,
+        /** The engine rewrites its tables. */
+        STATE,
+        /** The log continues in a new file. */
+        SEGMENT,
+        /** A snapshot covers all older segments. */
+        SNAPSHOT,
+        OLD_SNAPSHOTS,
+        OLD_SEGMENTS
+    }
+
+    private record Waiter(long index, Consumer<Optional<String>> then) {}
+
+    private final Node node;
+    private final AppliedIndex applied;
+    private final PurgeSchedule schedule;
+    private final List<Waiter> waiters = new ArrayList<>();
+
+    /** The highest index that an operator has asked for. */
+    private long requested;
+
+    private Step step = Step.NONE;
+    private long run;
+    private boolean isWhole;
+    private long begunAt;
+
+    /** This run removes what the entries up to here have deleted. */
+    private long upTo;
+
+    /** The entry that the step {@code ENTRY} or {@code SNAPSHOT} needs. */
+    private long needed;
+
+    private boolean awaitsSnapshot;
+    private Optional<String> obstacle = Optional.empty();
+    private long failedAt;
+    private int failures;
+
+    Purge(Node node, AppliedIndex applied) {
+        this.node = node;
+        this.applied = applied;
+        this.schedule = new PurgeSchedule(node, applied);
+    }
+
+    boolean isPurged(long index) {
+        return schedule.isPurged(index);
+    }
+
+    /** Returns why the last attempt has failed, until the next one begins. */
+    Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    /** Asks for a purge up to an index, which the log may not have yet. Returns false for a repeated request. */
+    boolean request(long index) {
+        boolean isNew = index > requested;
+        if (isNew) {
+            requested = index;
+            obstacle = Optional.empty();
+        }
+        tick();
+        return isNew;
+    }
+
+    /** See {@link io.balsa.role.state.Replica#takeCleanSnapshot}. */
+    void takeCleanSnapshot(long index, Consumer<Optional<String>> then) {
+        waiters.add(new Waiter(index, then));
+        obstacle = Optional.empty();
+        tick();
+    }
+
+    /** Returns the index of an entry that the leader should append, if it has not. */
+    Optional<Long> wantedEntry() {
+        long index = Math.max(requested, step == Step.ENTRY || step == Step.SNAPSHOT ? needed : 0);
+        long last = node.log().last().index();
+        return index > last ? Optional.of(last + 1) : Optional.empty();
+    }
+
+    long untilWork() {
+        if (obstacle.isPresent()) {
+            return node.clock().until(pause(), failedAt);
+        }
+        return step != Step.NONE || !waiters.isEmpty() || isRequested() ? 0 : schedule.untilDue();
+    }
+
+    private Duration pause() {
+        return node.settings().snapshots().retry().multipliedBy(1L << Math.min(failures - 1, MOST_DOUBLINGS));
+    }
+
+    private boolean isRequested() {
+        return requested > 0 && !schedule.isPurged(requested);
+    }
+
+    void tick() {
+        schedule.tick();
+        if (untilWork() == 0) {
+            obstacle = Optional.empty();
+            proceed();
+        }
+    }
+
+    private void proceed() {
+        if (step == Step.NONE) {
+            begin();
+        }
+        if (step == Step.ENTRY && (applied.get() >= needed || !node.clock().isWithin(ENTRY_WAIT, begunAt))) {
+            compactState();
+        } else if (step == Step.SNAPSHOT) {
+            takeSnapshot();
+        }
+    }
+
+    private void begin() {
+        run++;
+        begunAt = node.clock().now();
+        isWhole = applied.get() >= requested && isRequested();
+        if (!isWhole && schedule.untilDue() == 0) {
+            isWhole = true;
+            needed = node.log().last().index() + 1;
+            step = Step.ENTRY;
+        } else if (isWhole || waiters.stream().anyMatch(waiter -> waiter.index() <= applied.get())) {
+            compactState();
+        }
+    }
+
+    private void compactState() {
+        step = Step.STATE;
+        upTo = applied.get();
+        node.workers().applier().tell(new Applier.CompactState(run));
+    }
+
+    void onStep(Local.PurgeStep done) {
+        if (done.run() != run) {
+            return;
+        }
+        if (done.obstacle().isPresent()) {
+            step = Step.NONE;
+            fail(done.obstacle().get());
+        } else if (step == Step.STATE && isWhole) {
+            step = Step.SEGMENT;
+            needed = done.index();
+            node.workers().journal().tell(new Journal.BeginPurge(run));
+        } else if (step == Step.STATE || step == Step.SEGMENT) {
+            needed = Math.max(step == Step.SEGMENT ? needed : 0, done.index());
+            step = Step.SNAPSHOT;
+            takeSnapshot();
+        } else if (step == Step.OLD_SNAPSHOTS) {
+            step = Step.OLD_SEGMENTS;
+            node.workers().journal().tell(new Journal.EndPurge(run, upTo, done.index()));
+        } else {
+            finish();
+        }
+    }
+
+    private void takeSnapshot() {
+        if (hasSnapshot()) {
+            answer(upTo, Optional.empty());
+            step = isWhole ? Step.OLD_SNAPSHOTS : Step.NONE;
+            if (isWhole) {
+                node.workers()
+                        .writer()
+                        .tell(new SnapshotWriter.KeepOnly(
+                                run, node.logCompaction().last()));
+            }
+        } else if (!awaitsSnapshot && applied.get() >= needed) {
+            awaitsSnapshot = true;
+            node.logCompaction().take(this::onSnapshotEnded);
+        }
+    }
+
+    private boolean hasSnapshot() {
+        return node.logCompaction().last().index() >= needed;
+    }
+
+    /** After a failure the purge stays at this step, because each new run would add a segment to the log. */
+    private void onSnapshotEnded(Optional<String> refusal) {
+        awaitsSnapshot = false;
+        if (step == Step.SNAPSHOT && hasSnapshot()) {
+            takeSnapshot();
+        } else if (step == Step.SNAPSHOT) {
+            refusal.ifPresent(reason -> fail("it takes no snapshot: " + reason));
+        }
+    }
+
+    private void finish() {
+        step = Step.NONE;
+        failures = 0;
+        node.workers().applier().tell(new Applier.ForgetChanges(upTo));
+        schedule.onPurged(upTo, begunAt, node.logCompaction().last().index());
+        node.logger().info("{} has purged what was deleted up to index {}", node.id(), upTo);
+    }
+
+    private void fail(String reason) {
+        obstacle = Optional.of(reason);
+        failedAt = node.clock().now();
+        failures++;
+        node.logger().warn("{} still has deleted data in its files, because {}", node.id(), reason);
+        answer(Long.MAX_VALUE, obstacle);
+    }
+
+    private void answer(long index, Optional<String> failure) {
+        List<Waiter> due =
+                waiters.stream().filter(waiter -> waiter.index() <= index).toList();
+        waiters.removeAll(due);
+        due.forEach(waiter -> waiter.then().accept(failure));
+    }
+
+    /** The leader's snapshot has replaced the state and its files, so the purge begins again. */
+    void onInstalled() {
+        run++;
+        step = Step.NONE;
+        obstacle = Optional.empty();
+        schedule.onInstalled();
+    }
+}

@@ -1,0 +1,52 @@
+package io.balsa.storage;
+
+import io.balsa.InternalApi;
+
+/**
+ * Removes old entries from all files of a log. Dropping their segments is not enough, because the files are reused, and
+ * keep their content until it is overwritten. So no file is reused from {@link #begin} to {@link #end}. In between, the
+ * caller begins a segment, and drops all earlier ones.
+ */
+@InternalApi
+public final class LogPurge {
+
+    private final SegmentedLog log;
+    private final SegmentPool pool;
+    private final Disk disk;
+
+    LogPurge(SegmentedLog log, SegmentPool pool, Disk disk) {
+        this.log = log;
+        this.pool = pool;
+        this.disk = disk;
+    }
+
+    /** Any thread may call this. */
+    public void begin() {
+        log.attempt("delete old segments", pool::stopReuse);
+    }
+
+    /** Returns whether no segment that is left has bytes of an entry up to this index. */
+    public boolean hasDropped(long index) {
+        return log.base().index() >= index
+                && log.segments().stream().noneMatch(segment -> segment.header().reused());
+    }
+
+    /** Deletes what a crash has left of the record of a truncation. Only the thread that writes the log may call it. */
+    public void deleteDraft() {
+        log.attempt("delete a draft", () -> {
+            if (disk.exists(Truncation.FILE + ".tmp")) {
+                disk.delete(Truncation.FILE + ".tmp");
+                disk.forceDir(Segment.FOLDER);
+            }
+        });
+    }
+
+    /** Deletes the files of the dropped segments, durably. Any thread may call this. */
+    public void end() {
+        boolean more = true;
+        while (more) {
+            more = log.removeOneDropped();
+        }
+        pool.resumeReuse();
+    }
+}
