@@ -2,7 +2,8 @@
 #   docker compose up
 #   docker compose exec node-1 /opt/balsa/bin/client.sh --config deploy/compose.conf status
 # Programs outside the containers use the HTTP ports, because a node cannot open a connection to them:
-#   bin/client.sh --endpoints http://127.0.0.1:8051,http://127.0.0.1:8052,http://127.0.0.1:8053 status
+#   docker compose cp node-1:/data/credentials .
+#   bin/client.sh --endpoints https://localhost:8051,https://localhost:8052 --secret-file credentials/secret status
 name: balsa
 
 x-node: &node
@@ -19,19 +20,21 @@ services:
     <<: *node
     hostname: node-1
     ports: ["127.0.0.1:8051:8051"]
-    volumes: ["node-1:/data"]
+    volumes: ["node-1:/data", "credentials:/data/credentials"]
   node-2:
     <<: *node
     hostname: node-2
     ports: ["127.0.0.1:8052:8051"]
-    volumes: ["node-2:/data"]
+    volumes: ["node-2:/data", "credentials:/data/credentials"]
   node-3:
     <<: *node
     hostname: node-3
     ports: ["127.0.0.1:8053:8051"]
-    volumes: ["node-3:/data"]
+    volumes: ["node-3:/data", "credentials:/data/credentials"]
 
 volumes:
+  # The first node to start creates the shared secret here.
+  credentials:
   node-1:
   node-2:
   node-3:

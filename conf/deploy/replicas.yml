@@ -3,7 +3,8 @@
 #   docker compose -f replicas.yml exec balsa /opt/balsa/bin/client.sh --config deploy/replicas.conf status
 # To scale, change replicas below and run up -d --no-recreate. Do not use --scale: the next up would undo it, and stop
 # nodes that are still voters. replicas.conf says how a new replica gets its vote.
-# Other services of this file reach HTTP at http://balsa:8051/. replicas.conf has the names of project and service.
+# Other services of this file reach HTTP at https://balsa:8051/, with the credentials that the log names.
+# replicas.conf has the names of project and service.
 name: replicas
 
 services:
@@ -16,7 +17,7 @@ services:
     stop_grace_period: 20s
     deploy:
       replicas: 3
-    # The replicas share this volume. Each has a folder of its own in it.
+    # The replicas share this volume. Each has a folder of its own in it, and the first to start creates the secret.
     volumes: ["data:/data"]
 
 volumes:

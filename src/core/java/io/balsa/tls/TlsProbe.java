@@ -85,7 +85,7 @@ public final class TlsProbe {
 
     /** Begins a handshake. The first bytes of the answer are enough for a verdict. */
     private static Verdict startHandshake(Socket connection) throws IOException {
-        SSLEngine engine = context().createSSLEngine();
+        SSLEngine engine = acceptingAll().createSSLEngine();
         engine.setUseClientMode(true);
         ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         engine.wrap(ByteBuffer.allocate(0), hello);
@@ -109,8 +109,9 @@ public final class TlsProbe {
 
     private boolean isHttps(PeerAddress server) {
         try (Socket connection = connect(server);
-                Socket secure =
-                        context().getSocketFactory().createSocket(connection, server.bareHost(), server.port(), true)) {
+                Socket secure = acceptingAll()
+                        .getSocketFactory()
+                        .createSocket(connection, server.bareHost(), server.port(), true)) {
             secure.getOutputStream().write("HEAD / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             return isHttp(secure.getInputStream().readNBytes(HTTP.length()));
         } catch (IOException another) {
@@ -134,7 +135,8 @@ public final class TlsProbe {
         }
     }
 
-    private static SSLContext context() {
+    /** Returns a context that accepts every certificate. Send no credentials over its connections. */
+    public static SSLContext acceptingAll() {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             context.init(null, new TrustManager[] {ACCEPT_ALL}, new SecureRandom());

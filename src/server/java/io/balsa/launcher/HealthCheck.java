@@ -1,13 +1,17 @@
 package io.balsa.launcher;
 
 import io.balsa.InternalApi;
+import io.balsa.tls.TlsProbe;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
 
 /**
- * The health check of the container image, which has a JVM but perhaps no {@code curl}. Asks for the URL in its only
- * argument, and exits with 0 when the answer is 200, and with 1 otherwise.
+ * The health check of the container image, which has a JVM but perhaps no {@code curl}. Asks for the URLs in its
+ * arguments until one answers 200, and then exits with 0; otherwise with 1. Like the probes of Kubernetes it accepts
+ * every certificate, because it sends no credentials.
  */
 @InternalApi
 public final class HealthCheck {
@@ -17,12 +21,16 @@ public final class HealthCheck {
     private HealthCheck() {}
 
     public static void main(String... args) {
-        System.exit(isHealthy(URI.create(args[0])) ? 0 : 1);
+        System.exit(Stream.of(args).map(URI::create).anyMatch(HealthCheck::isHealthy) ? 0 : 1);
     }
 
     private static boolean isHealthy(URI address) {
         try {
             HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
+            if (connection instanceof HttpsURLConnection secure) {
+                secure.setSSLSocketFactory(TlsProbe.acceptingAll().getSocketFactory());
+                secure.setHostnameVerifier((host, session) -> true);
+            }
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
             int status = connection.getResponseCode();

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,19 +45,9 @@ final class ContainerImageIT {
     }
 
     @Test
-    void theImageRunsAHealthyNodeThatStopsInOrder() throws Exception {
-        for (String files : instructions("COPY")) {
-            String[] words = files.split(" ", -1);
-            if (words[0].equals("--from=libraries")) {
-                runFirstStage();
-                copy(inRoot(words[1]), words[2]);
-            } else {
-                copy(CONTEXT.resolve(words[0]), words[1]);
-            }
-        }
+    void theImageRunsAHealthyProtectedNodeThatStopsInOrder() throws Exception {
+        build();
         assertThat(nativeLibraries(root.resolve("opt/balsa/lib"))).hasSize(1);
-        Path conf = root.resolve("opt/balsa/conf/deploy/container.conf");
-        Files.writeString(conf, Files.readString(conf).replace("7051", Integer.toString(port)));
         String healthCheck = instructions("HEALTHCHECK").get(0).replaceFirst(".*CMD ", "");
         String[] check = command(healthCheck.replace("8051", Integer.toString(http)));
 
@@ -68,10 +59,43 @@ final class ContainerImageIT {
         });
         Waiting.await("a healthy node", () -> Shell.run(check).code() == 0);
         assertThat(root.resolve("data/node-1/main/identity.json")).exists();
+        connectAsPrinted();
 
         node.destroy(); // SIGTERM, as a runtime sends it to the process that it has started
         assertThat(node.waitFor(10, TimeUnit.SECONDS)).as("before it is killed").isTrue();
         assertThat(node.exitValue()).isZero();
+    }
+
+    /** Runs the commands that the container has printed, in the folder to which they copy its credentials. */
+    private void connectAsPrinted() throws Exception {
+        String printed = output().replace("\\\n", "").replace(":8051", ":" + http);
+        String curl = printed.replaceFirst("(?s).*\n  (curl [^\n]*).*", "$1") + " -s --noproxy '*' -w %{http_code}";
+
+        assertThat(printed).doesNotContain(credential("secret"), credential("app.token"));
+        assertThat(inData(printed.replaceFirst("(?s).*docker exec CONTAINER ([^\n]*).*", "$1")))
+                .contains("quorum ok");
+        assertThat(inData(printed.replaceFirst("(?s).*\n  (bin/client[^\n]*).*", "../opt/balsa/$1")))
+                .contains("quorum ok");
+        assertThat(inData(curl + " -X PUT -d hello")).endsWith("200");
+        assertThat(inData(curl.replace("Authorization", "Other"))).endsWith("401");
+    }
+
+    @Test
+    void containersThatStartTogetherCreateOneSecretAndKeepIt() throws Exception {
+        Files.createDirectories(root.resolve("data"));
+        Files.createDirectories(root.resolve("opt/balsa"));
+        Files.createSymbolicLink(root.resolve("opt/balsa/bin"), CONTEXT.resolve("bin"));
+        copyConfiguration();
+        String start = String.join(" ", command(instructions("ENTRYPOINT").get(0)))
+                + " deploy/compose.conf --version >/dev/null && cat credentials/* | cksum";
+
+        List<String> seen = inData("for node in 1 2 3; do (%s) & done; wait; %s".formatted(start, start))
+                .lines()
+                .toList();
+
+        assertThat(seen).hasSize(4).containsOnly(seen.get(0));
+        assertThat(Files.getPosixFilePermissions(inRoot("/data/credentials/secret")))
+                .containsOnly(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
     }
 
     @Test
@@ -103,6 +127,41 @@ final class ContainerImageIT {
                     .filter(name -> name.startsWith("librocksdbjni"))
                     .toList();
         }
+    }
+
+    private void build() throws Exception {
+        for (String files : instructions("COPY")) {
+            String[] words = files.split(" ", -1);
+            if (words[0].equals("--from=libraries")) {
+                runFirstStage();
+                copy(inRoot(words[1]), words[2]);
+            } else if (words[0].equals("conf")) {
+                copyConfiguration();
+            } else {
+                copy(CONTEXT.resolve(words[0]), words[1]);
+            }
+        }
+    }
+
+    /** The copy has a free port, and paths below the root. */
+    private void copyConfiguration() throws Exception {
+        copy(CONTEXT.resolve("conf"), "/opt/balsa/conf");
+        for (String name : List.of("container.conf", "entrypoint.sh")) {
+            Path file = inRoot("/opt/balsa/conf/deploy/" + name);
+            String text = Files.readString(file).replace("7051", Integer.toString(port));
+            Files.writeString(file, text.replaceAll("(?<=[=\"])/(data|opt)/", root + "$0"));
+        }
+    }
+
+    private String credential(String name) throws IOException {
+        return Files.readString(inRoot("/data/credentials/" + name)).strip();
+    }
+
+    private String inData(String script) throws Exception {
+        Shell.Result ran = Shell.run(
+                "sh", "-c", "cd \"$0\" || exit; " + script, inRoot("/data").toString());
+        assertThat(ran.code()).as(ran.err()).isZero();
+        return ran.text();
     }
 
     private void runFirstStage() throws Exception {
