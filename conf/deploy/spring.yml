@@ -1,5 +1,6 @@
 # Three instances of a Spring Boot application, each with a node inside. The image shop:1 runs the application, which has
-# Balsa's starter, Actuator and a web server at port 8080.
+# Balsa's starter, Actuator and a web server at port 8080. The pods wait until you have created their secret:
+#   openssl rand -hex 32 | kubectl create secret generic shop-secret --from-file secret=/dev/stdin
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -32,7 +33,6 @@ spec:
   ports:
     - {name: raft, port: 7051}
 ---
-# Without TLS, whoever reaches port 7051 can act as a node.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -42,7 +42,9 @@ spec:
     matchLabels: {app: shop}
   policyTypes: [Ingress]
   ingress:
-    - from:
+    - ports:
+        - port: 7051
+      from:
         - podSelector:
             matchLabels: {app: shop}
     - ports:
@@ -67,11 +69,13 @@ spec:
   replicas: 3
   # Starts all pods at once: none is ready without the others.
   podManagementPolicy: Parallel
+  # Nodes with and without the secret cannot talk. A selector is immutable, so Kubernetes refuses a rollout that would
+  # mix them: delete the StatefulSet first. The volumes stay.
   selector:
-    matchLabels: {app: shop}
+    matchLabels: {app: shop, balsa/protection: secret}
   template:
     metadata:
-      labels: {app: shop}
+      labels: {app: shop, balsa/protection: secret}
     spec:
       enableServiceLinks: false
       # Spring waits 30 s for running requests and jobs, and the node needs its own time after that.
@@ -82,6 +86,7 @@ spec:
           image: shop:1
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
+            - {name: RAFT_TLS_SECRET_FILE, value: /etc/shop-secret/secret}
             - {name: SPRING_CONFIG_ADDITIONALLOCATION, value: /etc/shop/}
             - {name: JDK_JAVA_OPTIONS, value: -Djava.security.properties=/etc/shop/java.security}
           ports:
@@ -103,8 +108,10 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: conf, mountPath: /etc/shop}
+            - {name: secret, mountPath: /etc/shop-secret}
       volumes:
         - {name: conf, configMap: {name: shop}}
+        - {name: secret, secret: {secretName: shop-secret}}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

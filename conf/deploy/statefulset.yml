@@ -1,6 +1,7 @@
 # Kubernetes: three nodes with a disk each, for any namespace. Generated from the Helm chart in chart/, which has more.
-# There is neither TLS nor a token. The NetworkPolicy lets only the nodes, and pods with the label balsa-client=true,
-# connect, if the network of the cluster supports policies. The page kubernetes.md of the manual has the tasks.
+# The pods wait until you have created their secret:
+#   openssl rand -hex 32 | kubectl create secret generic balsa-secret --from-file secret=/dev/stdin
+# The page kubernetes.md of the manual says how to connect, and has the other tasks.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -11,7 +12,12 @@ spec:
     matchLabels: {app: balsa}
   policyTypes: [Ingress]
   ingress:
-    - from:
+    - ports: [{protocol: TCP, port: 7051}]
+      from:
+        - podSelector:
+            matchLabels: {app: balsa}
+    - ports: [{protocol: TCP, port: 8051}]
+      from:
         - podSelector:
             matchLabels: {app: balsa}
         - podSelector:
@@ -60,7 +66,10 @@ data:
       discovery.address = "balsa-{n}.balsa."${namespace}".svc.cluster.local:7051"
       http.host = "0.0.0.0"
       http.port = 8051
-      anybody-on-the-network-may-do-anything = on
+      tls.secret-file = "/etc/balsa-tls/secret"
+      # The names of the Service, for clients with tokens.
+      tls.extra-hosts = ["balsa-http", "balsa-http."${namespace}, "balsa-http."${namespace}".svc",
+        "balsa-http."${namespace}".svc.cluster.local"]
     }
 ---
 # A pod reads replicas and whether its namespace is deleted, and deletes an outdated pod that holds a rollout up.
@@ -99,9 +108,9 @@ spec:
   selector: {app: balsa}
   ports:
     - {name: raft, port: 7051, appProtocol: tcp}
-    - {name: http, port: 8051, appProtocol: http}
+    - {name: http, port: 8051, appProtocol: https}
 ---
-# For clients: http://balsa-http:8051/ leads to any node that is ready.
+# For clients: https://balsa-http:8051/ leads to any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -111,7 +120,7 @@ spec:
   ipFamilyPolicy: PreferDualStack
   selector: {app: balsa}
   ports:
-    - {name: http, port: 8051, appProtocol: http}
+    - {name: http, port: 8051, appProtocol: https}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -125,12 +134,15 @@ spec:
   # Starts all pods at once: none is ready without the others.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {app: balsa}
+    # Nodes with and without the secret cannot talk. A selector is immutable, so Kubernetes refuses a rollout that would
+    # mix them: delete the StatefulSet first. The volumes stay.
+    matchLabels: {app: balsa, balsa/protection: secret}
   template:
     metadata:
       labels:
         app: balsa
         app.kubernetes.io/name: balsa
+        balsa/protection: secret
       annotations:
         # The settings are part of the pod, so a node restarts with those of its own revision.
         balsa/settings: |
@@ -146,11 +158,14 @@ spec:
             discovery.address = "balsa-{n}.balsa."${namespace}".svc.cluster.local:7051"
             http.host = "0.0.0.0"
             http.port = 8051
-            anybody-on-the-network-may-do-anything = on
+            tls.secret-file = "/etc/balsa-tls/secret"
+            # The names of the Service, for clients with tokens.
+            tls.extra-hosts = ["balsa-http", "balsa-http."${namespace}, "balsa-http."${namespace}".svc",
+              "balsa-http."${namespace}".svc.cluster.local"]
           }
         kubectl.kubernetes.io/default-container: balsa
         prometheus.io/port: "8051"
-        prometheus.io/scheme: http
+        prometheus.io/scheme: https
         prometheus.io/scrape: "true"
     spec:
       # Otherwise a Service with the name raft-http would set RAFT_HTTP_PORT, which is a setting of a node.
@@ -207,9 +222,10 @@ spec:
               done
               # The copy outlasts a rollback to a chart without that file.
               cp $conf/count.conf /tmp/
+              [ ! -e /etc/balsa-tokens/tokens ] || export RAFT_HTTP_TOKEN_FILE=/etc/balsa-tokens/tokens
               # Makes the members follow the pods, after each start and each change of a count above 1.
               (
-                export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="http://balsa-http:8051,$RAFT_ENDPOINTS"
+                export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="https://balsa-http:8051,$RAFT_ENDPOINTS"
                 while sleep 10; do
                   count=`cat $conf/count.conf` || break
                   if [ "$count" != "$followed" ] && grep -q allow-join $conf/count.conf; then
@@ -226,7 +242,8 @@ spec:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             # For client.sh in this pod.
-            - {name: RAFT_ENDPOINTS, value: "http://$(POD_NAME).balsa.$(POD_NAMESPACE).svc.cluster.local:8051"}
+            - {name: RAFT_ENDPOINTS, value: "https://$(POD_NAME).balsa.$(POD_NAMESPACE).svc.cluster.local:8051"}
+            - {name: RAFT_TLS_SECRET_FILE, value: /etc/balsa-tls/secret}
           ports:
             - {name: raft, containerPort: 7051}
             - {name: http, containerPort: 8051}
@@ -242,25 +259,25 @@ spec:
                   - |
                     # A forced deletion ends the pod within this time. The node needs its CPU to hand over until then.
                     sleep 5
-                    export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="$RAFT_ENDPOINTS,http://balsa-http:8051"
+                    export JAVA_OPTS=-Xmx64m RAFT_ENDPOINTS="$RAFT_ENDPOINTS,https://balsa-http:8051"
                     ask() { /opt/balsa/bin/client.sh member await-stop "$POD_NAME" "$@" >/proc/1/fd/1 2>&1; }
                     for attempt in 1 2 3; do ! ask --in-stateful-set || exit 0; done
                     # An image of 1.0.0 lacks that option.
                     ask || ask || ask
           # Gives the node ten minutes to read its log when it starts.
           startupProbe:
-            httpGet: {path: /alive, port: http, scheme: HTTP}
+            httpGet: {path: /alive, port: http, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 6
             failureThreshold: 300
             terminationGracePeriodSeconds: 30
           livenessProbe:
-            httpGet: {path: /alive, port: http, scheme: HTTP}
+            httpGet: {path: /alive, port: http, scheme: HTTPS}
             timeoutSeconds: 6
             failureThreshold: 6
             terminationGracePeriodSeconds: 30
           readinessProbe:
-            httpGet: {path: /ready, port: http, scheme: HTTP}
+            httpGet: {path: /ready, port: http, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 6
           resources:
@@ -273,6 +290,8 @@ spec:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
             - {name: conf, mountPath: /etc/balsa}
+            - {name: tls, mountPath: /etc/balsa-tls}
+            - {name: tokens, mountPath: /etc/balsa-tokens}
       volumes:
         - {name: tmp, emptyDir: {}}
         - name: conf
@@ -281,6 +300,8 @@ spec:
               - configMap: {name: balsa}
               - downwardAPI:
                   items: [{path: node.conf, fieldRef: {fieldPath: "metadata.annotations['balsa/settings']"}}]
+        - {name: tls, secret: {secretName: "balsa-secret"}}
+        - {name: tokens, secret: {secretName: "balsa-app", optional: true}}
   volumeClaimTemplates:
     # The API server adds apiVersion and kind, so without them Argo CD can see a difference for ever.
     - apiVersion: v1

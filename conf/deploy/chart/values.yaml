@@ -30,8 +30,12 @@ storage:
 # Whether the key-value store is on disk instead of the heap. Choose that beyond about a gigabyte.
 stateOnDisk: false
 
-# The Secret with trust.p12, password, and a POD.p12 for each pod. It turns TLS on, between the nodes and for HTTP.
-# Without it, every pod that the NetworkPolicy admits may read, write and change the members.
+# One shared secret protects both ports. Helm creates it once, as the Secret balsa-secret, and never changes or deletes
+# it. helm template, and so Argo CD, creates none: the pods wait until you do. This value names a Secret of your own:
+#   openssl rand -hex 32 | kubectl create secret generic NAME --from-file secret=/dev/stdin
+existingSecret: ""
+
+# Certificates in place of the shared secret: the Secret with trust.p12, password, and a POD.p12 for each pod.
 tlsSecret: ""
 
 # TLS with a Secret for each pod in place of tlsSecret: balsa-0-tls and so on, and balsa-backup-tls. Each has tls.crt,
@@ -41,8 +45,12 @@ certManager:
   # Such as {name: balsa}, an Issuer with an authority for this cluster alone. With it the chart creates the Certificates.
   issuerRef: {}
 
-# The Secret whose key "tokens" is the raft.http.token-file. It needs TLS.
+# The Secret whose key "tokens" is the raft.http.token-file. With the shared secret the default is balsa-app, which Helm
+# creates with one token that may read and write.
 tokenSecret: ""
+
+# Runs without TLS and tokens. Every pod that reaches a node may then read, write and change the members.
+anybodyOnTheNetworkMayDoAnything: false
 
 # More settings for all nodes, as one HOCON file: --set-file config=FILE. They have priority over those of the chart.
 # Leave out cluster-id, TLS and ports, on which the probes and checks rely, and secrets: it goes into an annotation.
@@ -59,13 +67,15 @@ spread: preferred
 
 networkPolicy:
   enabled: true
-  # Who may connect, besides the nodes and the pods of this namespace with the label balsa-client=true. Add Prometheus.
+  # Who may connect to HTTP at 8051, besides the pods of this namespace with the label balsa-client=true. Add Prometheus.
   from: []
+  # Who may connect to the nodes' port 7051, besides the nodes. Only actor clients need that.
+  actorClientsFrom: []
 
 metrics:
   # The annotations prometheus.io/… on the pods.
   annotations: true
-  # A PodMonitor for the Prometheus Operator. With TLS, tlsSecret needs authority.pem too.
+  # A PodMonitor for the Prometheus Operator. A tlsSecret needs authority.pem too.
   podMonitor: false
   # A PrometheusRule with the alerts. They cover all clusters, so one release needs it.
   prometheusRule: false
@@ -73,7 +83,7 @@ metrics:
   labels: {}
 
 backup:
-  # An existing PersistentVolumeClaim for the files. It turns the CronJob on. With TLS, tlsSecret needs backup.p12 too.
+  # An existing PersistentVolumeClaim for the files. It turns the CronJob on. A tlsSecret needs backup.p12 too.
   claim: ""
   # When summer time begins, some zones skip an hour between 23:00 and 04:00.
   schedule: "0 4 * * *"

@@ -16,8 +16,9 @@ command -v helm >/dev/null || fail "helm is not installed"
 generate() {
     cat <<'END'
 # Kubernetes: three nodes with a disk each, for any namespace. Generated from the Helm chart in chart/, which has more.
-# There is neither TLS nor a token. The NetworkPolicy lets only the nodes, and pods with the label balsa-client=true,
-# connect, if the network of the cluster supports policies. The page kubernetes.md of the manual has the tasks.
+# The pods wait until you have created their secret:
+#   openssl rand -hex 32 | kubectl create secret generic balsa-secret --from-file secret=/dev/stdin
+# The page kubernetes.md of the manual says how to connect, and has the other tasks.
 END
     render | sed -e 1d -e '/^# Source: /d' -e '/^$/d'
 }
@@ -59,18 +60,39 @@ has 'kind: CronJob' 'kind: Job' 'kind: PodMonitor' 'priorityClassName: high' 'ci
 [ "$(grep -c 'release: stack' "$work/all")" = 2 ] || fail "Prometheus would not select an object"
 [ "$(grep -cE 'team: a|mesh: b' "$work/all")" = 8 ] || fail "a pod lacks its label or its annotation"
 [ "$(grep -c 'scheme: HTTPS' "$work/all")" = 3 ] || fail "a probe does not use TLS"
-! grep -q anybody-on-the-network "$work/all" || fail "HTTP is open in spite of TLS"
+lacks anybody-on-the-network balsa/protection secret-file insecureSkipVerify
+
+# By default the nodes and all Jobs have the shared secret. Without a cluster to look at, no random value is rendered.
+render --set backup.claim=files,restore=old.backup,metrics.podMonitor=true >"$work/all"
+has 'tls.secret-file = ' 'https://balsa-http:8051' 'scheme: https' 'insecureSkipVerify: true'
+lacks anybody-on-the-network 'kind: Secret' http://
+for text in 'secretName: "balsa-secret"' RAFT_TLS_SECRET_FILE; do
+    [ "$(grep -cF "$text" "$work/all")" = 4 ] || fail "a pod lacks: $text"
+done
+render --set anybodyOnTheNetworkMayDoAnything=true >"$work/all"
+has 'anybody-on-the-network-may-do-anything = on'
+lacks secretName https balsa/protection
+
+# admitted PORT: who may connect to it.
+admitted() {
+    render --set 'networkPolicy.from[0].ipBlock.cidr=web,networkPolicy.actorClientsFrom[0].ipBlock.cidr=actors' \
+        --show-only templates/network.yaml | awk -v port="port: $1}" '
+        /^    - / { applies = !/ports:/ || index($0, port) } applies && /^  *(matchLabels|cidr):/' | xargs
+}
+[ "$(admitted 7051)" = 'matchLabels: {app: balsa} cidr: actors' ] || fail "7051 admits $(admitted 7051)"
+[ "$(admitted 8051)" = 'matchLabels: {app: balsa} matchLabels: {balsa-client: true} cidr: web' ] ||
+    fail "8051 admits $(admitted 8051)"
 
 # Argo CD compares lists as a whole, so their items need the defaults that the API server would add.
 has '    - apiVersion: v1' '      kind: PersistentVolumeClaim'
 ! grep 'targetLabel:' "$work/all" | grep -v 'action: replace' || fail "a relabeling lacks its action"
 
-# The HelmRelease of the manual must install what its other commands expect, with the host names of its certificates.
+# The HelmRelease of the manual must install what its other commands expect.
 page=src/site/markdown/kubernetes.md
 flux() { sed -n "/^kind: HelmRelease/,/^\`/s/^ *$1: \([^ ]*\).*/\1/p" $page; }
 sed -n '/^cat > values.yaml <<END/,/^END/{//!p;}' $page >"$work/values.yaml"
 release=$(flux releaseName) render --namespace "$(flux targetNamespace)" --values "$work/values.yaml" >"$work/all"
-has 'namespace = "shop"' 'serviceName: balsa' 'cluster-id = "shop"' 'secretName: "balsa-tls"'
+has 'namespace = "shop"' 'serviceName: balsa' 'cluster-id = "shop"' 'secretName: "balsa-secret"'
 [ "$(flux releaseName) $(flux storageNamespace) $(flux reconcileStrategy)" = 'balsa shop Revision' ] ||
     fail "the HelmRelease lacks a field"
 # With that strategy, each commit gives the chart a new version.
@@ -84,7 +106,8 @@ lacks 'kind: Role' serviceAccountName 'automountServiceAccountToken: true' --in-
 
 refused replicas=2 replicas
 refused replica=3 replica
-refused tokenSecret=tokens 'needs tlsSecret'
+refused tokenSecret=tokens,anybodyOnTheNetworkMayDoAnything=true 'Remove it'
+refused tlsSecret=certs,existingSecret=own 'Remove one of them'
 refused restore=old.backup 'needs backup.claim'
 refused tlsSecret=certs,certManager.enabled=true 'Remove one of them'
 refused certManager.issuerRef.name=own 'needs certManager.enabled'
@@ -118,9 +141,10 @@ ready_pod() {
 (
     running --set replicas=5
     seeing "$work/running"
-    refused clusterId=other 'it has: example, TLS false'
-    refused tlsSecret=certs 'it has: example, TLS false'
-    refused certManager.enabled=true 'it has: example, TLS false'
+    refused clusterId=other 'it has: example'
+    refused tlsSecret=certs 'from secret to certificates'
+    refused certManager.enabled=true 'from secret to certificates'
+    refused anybodyOnTheNetworkMayDoAnything=true 'from secret to none'
     seeing "$work/running" <(ready_pod balsa-3 balsa:9.0.0 'automountServiceAccountToken: true')
     render >/dev/null
     refused rbac=false 'member remove balsa-3 balsa-4.'
@@ -133,7 +157,33 @@ ready_pod() {
     chart=conf/deploy/chart running --set clusterId=shop-2,tlsSecret=certs
     seeing "$work/running"
     render --set clusterId=shop-2,tlsSecret=certs >/dev/null
-    refused clusterId=shop-2 'it has: shop-2, TLS true'
+    refused clusterId=shop-2 'from certificates to secret'
+)
+
+# The default of release 1.3.0 has no TLS. Its upgrade keeps that on request, or else needs a stop of all pods.
+(
+    running --set anybodyOnTheNetworkMayDoAnything=true
+    seeing "$work/running"
+    refused replicas=3 'from none to secret'
+    refused replicas=3 'kubectl delete statefulset -n default balsa'
+    render --set anybodyOnTheNetworkMayDoAnything=true >/dev/null
+    rm "$chart/StatefulSet-balsa"
+    render >/dev/null
+)
+
+# Where Helm sees the cluster, it creates each Secret that is missing, and leaves the others alone.
+(
+    seeing /dev/null
+    echo 'items: []' >"$chart/Service-"
+    render >"$work/all"
+    [ "$(grep -c 'helm.sh/hook: "pre-install,pre-upgrade"' "$work/all")" = 2 ] || fail "a Secret is not a hook"
+    has "write app $(sed -n 's/^  token: //p' "$work/all")"
+    [ "$(render | grep -A1 '^  secret: ')" != "$(grep -A1 '^  secret: ' "$work/all")" ] || fail "the secret is not random"
+    refused existingSecret=own 'which does not exist'
+    for name in balsa-secret balsa-app own; do echo 'kind: Secret' >"$chart/Secret-$name"; done
+    { render && render --set existingSecret=own; } >"$work/all"
+    lacks 'kind: Secret'
+    has 'secretName: "own"'
 )
 
 # With --reuse-values, the templates get the defaults of the installed release.

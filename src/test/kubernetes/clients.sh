@@ -34,6 +34,31 @@ END
     await "$1 runs" is "pod/$1" .status.phase Running
 }
 
+# A pod with the token and the authority, as the notes of the chart describe it.
+start_app() {
+    k exec balsa-0 -- /opt/balsa/bin/certs.sh --dir /tmp --secret /etc/balsa-tls/secret authority >/dev/null
+    k exec balsa-0 -- cat /tmp/authority.pem |
+        k create configmap balsa-authority --from-file authority.pem=/dev/stdin >/dev/null
+    k create -f - >/dev/null <<END
+apiVersion: v1
+kind: Pod
+metadata: {name: app, labels: {balsa-client: "true"}}
+spec:
+  terminationGracePeriodSeconds: 1
+  securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+  containers:
+    - name: app
+      image: $image
+      command: [sleep, 7d]
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+      volumeMounts: [{name: balsa, mountPath: /balsa}]
+  volumes:
+    - name: balsa
+      projected: {sources: [{secret: {name: balsa-app}}, {configMap: {name: balsa-authority}}]}
+END
+    await "app runs" is pod/app .status.phase Running
+}
+
 start_writer() {
     start "$writer" "while sleep 0.2; do echo incr counter; done |
         /opt/balsa/bin/client.sh ${group:+--group $group} -o text --timeout 30m"

@@ -5,9 +5,9 @@
 #
 # Without STEP these run, and the first failure ends the run:
 #   install upgrade bad-setting bad-image rollback no-majority lost-volume scale shrink certificates delete-all restore
-#   remove manifest single cert-manager shards
+#   remove manifest protect single cert-manager shards
 # The first two begin with release 1.0.0. The step "start" installs the present chart at once instead. After either,
-# each step up to remove can run by itself. The last four have a namespace and a small cluster each.
+# each step up to remove can run by itself. The last five have a namespace and a small cluster each.
 #
 #   TOOLS           helm, or kubectl for "helm template | kubectl apply"; the steps run with each (helm kubectl)
 #   IMAGE           the image under test (that of the chart's values)
@@ -17,7 +17,7 @@
 #   VALUES          a file with more values for the chart, such as storage or pod
 #   NAMESPACE       with the tool after it, is replaced by install, and deleted by remove (balsa-scenario)
 #
-# The nodes have TLS, state on disk, and 500m each. One pod increments a counter and another holds a lock, both through
+# The nodes have certificates, state on disk, and 500m each. One pod increments a counter and another holds a lock, both through
 # the Service. After each step the counter must have counted without a gap, and the lock must have its first fence.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -26,7 +26,7 @@ default_image=$(sed -n 's/^image: //p' conf/deploy/chart/values.yaml)
 image=${IMAGE:-$default_image} released=${RELEASED_IMAGE:-balsa:released} state_mb=${STATE_MB:-1000}
 max_pause=${MAX_PAUSE_MS:-5000} chart=conf/deploy/chart limit=1800 old_release=819ab8e
 steps='install upgrade bad-setting bad-image rollback no-majority lost-volume scale shrink certificates delete-all restore
-    remove manifest single cert-manager shards'
+    remove manifest protect single cert-manager shards'
 
 fail() { echo "scenario: $*" >&2; exit 1; }
 
@@ -270,14 +270,18 @@ step_remove() { end_namespace; }
 keep() { in_pod balsa-0 --timeout 120s put kept yes >/dev/null; }
 has_kept() { [ "$(in_pod balsa-2 -o text --timeout 120s get kept)" = yes ] || fail "the key is lost"; }
 
-# From the manifest of release 1.0.0 to the present one, and on to the chart.
+# From the manifest of release 1.0.0, which has no TLS, to the present one, and on to the chart.
 step_manifest() {
     local ns=$ns-manifest work=$work-manifest ask='in_pod balsa-0'
     begin_namespace </dev/null
     git show $old_release:conf/deploy/statefulset.yml | sed "s|balsa:1.0.0|$released|" | k apply -f - >/dev/null
     settle 3
     keep
-    sed "s|$default_image|$image|" conf/deploy/statefulset.yml | k apply -f - >/dev/null
+    sed "s|$default_image|$image|" conf/deploy/statefulset.yml >"$work/manifest"
+    ! k apply -f "$work/manifest" >/dev/null 2>&1 || fail "a rollout would mix pods with and without the secret"
+    create_shared_secret
+    k delete statefulset balsa --cascade=foreground >/dev/null
+    k apply -f "$work/manifest" >/dev/null
     settle 3
     has_kept
     k delete -f conf/deploy/statefulset.yml >/dev/null
@@ -288,10 +292,51 @@ step_manifest() {
     end_namespace
 }
 
+# Prints the status of a request from an application that follows the notes of the chart.
+app_gets() {
+    k exec app -- sh -c "curl -s -o /dev/null -w '%{http_code}' --cacert /balsa/authority.pem $2 \
+        https://balsa-http.$ns.svc:8051/api/v1/$1"
+}
+
+# From a cluster without TLS to the shared secret, and through a backup and a restore with it. The image needs curl.
+step_protect() {
+    local ns=$ns-protect work=$work-protect ask='in_pod balsa-0' secret file
+    # shellcheck disable=SC2016
+    local token='-H "Authorization: Bearer $(cat /balsa/token)"'
+    begin_namespace <<<'{backup: {claim: backups}, resources: {requests: {cpu: 100m}}}'
+    create_backup_claim
+    change anybodyOnTheNetworkMayDoAnything=true
+    settle 3
+    keep
+    forget_change
+    ! apply 2>/dev/null || fail "a rollout would mix pods with and without the secret"
+    [ "$tool" = helm ] || { create_shared_secret && create_app_token; }
+    k delete statefulset balsa --cascade=foreground >/dev/null
+    apply
+    settle 3
+    secret=$(field secret/balsa-secret .data.secret)
+    start_app
+    [ "$(app_gets kv/kept '') $(app_gets kv/kept "$token") $(app_gets backup "$token")" = '401 200 403' ] ||
+        fail "a stranger may read, or the token may not, or it may administer"
+    apply
+    file=$(back_up)
+    run_job inspect "$file"
+    uninstall
+    k delete pvc --selector app=balsa >/dev/null
+    echo "clusterId=restored-$RANDOM" >>"$work/changes"
+    run_job restore "$file"
+    apply
+    settle 3
+    has_kept
+    is secret/balsa-secret .data.secret "$secret" || fail "the secret has changed"
+    end_namespace
+}
+
 # From one pod to three, undone half-way at first. A client with the heap of the node would exceed the pod's memory.
 step_single() {
     local ns=$ns-single work=$work-single ask='in_pod balsa-0'
     begin_namespace <<<'resources: {requests: {cpu: 100m}}'
+    [ "$tool" = helm ] || create_shared_secret
     change 'replicas=1,javaOptions=-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1,resources.limits.memory=2Gi'
     settle 1
     keep

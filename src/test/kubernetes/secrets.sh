@@ -1,5 +1,16 @@
 # shellcheck shell=bash disable=SC2154
-# Sourced by scenario.sh: the Secrets with certificates and tokens.
+# Sourced by scenario.sh: the Secrets with the shared secret, certificates and tokens.
+
+# Helm creates these two itself, but not for helm template.
+create_shared_secret() {
+    openssl rand -hex 32 | k create secret generic balsa-secret --from-file secret=/dev/stdin >/dev/null
+}
+
+create_app_token() {
+    local token
+    token=$(openssl rand -hex 32)
+    k create secret generic balsa-app --from-literal "token=$token" --from-literal "tokens=write app $token" >/dev/null
+}
 
 # issue FOLDER DAYS create|replace: certificates for five pods and the backup, as the Secret balsa-tls.
 issue() {

@@ -28,7 +28,12 @@ raft {
   {{- end }}
   http.host = "0.0.0.0"
   http.port = 8051
-  {{- if include "balsa.tls" . }}
+  {{- if include "balsa.secret" . }}
+  tls.secret-file = "/etc/balsa-tls/secret"
+  # The names of the Service, for clients with tokens.
+  tls.extra-hosts = ["{{ $name }}-http", "{{ $name }}-http."${namespace}, "{{ $name }}-http."${namespace}".svc",
+    "{{ $name }}-http."${namespace}".svc.cluster.local"]
+  {{- else if include "balsa.certificates" . }}
   # The files are named by variables, which client.sh reads too.
   tls.enabled = on
   http.tls = on
@@ -51,10 +56,22 @@ raft.discovery.allow-join = on
 {{- end }}
 {{- end }}
 
-{{/* The next three are empty for "no". */}}
+{{/* The next five are empty for "no". */}}
 {{- define "balsa.rbac" }}{{ if ne (toString .Values.rbac) "false" }}yes{{ end }}{{ end }}
 {{- define "balsa.certManager" }}{{ if (.Values.certManager).enabled }}yes{{ end }}{{ end }}
-{{- define "balsa.tls" }}{{ .Values.tlsSecret | default (include "balsa.certManager" .) }}{{ end }}
+{{- define "balsa.certificates" }}{{ .Values.tlsSecret | default (include "balsa.certManager" .) }}{{ end }}
+{{- define "balsa.tls" }}{{ if not .Values.anybodyOnTheNetworkMayDoAnything }}yes{{ end }}{{ end }}
+{{/* The name of the Secret with the shared secret. */}}
+{{- define "balsa.secret" }}
+{{- if and (include "balsa.tls" .) (not (include "balsa.certificates" .)) }}
+{{- .Values.existingSecret | default (print (include "balsa.name" .) "-secret") }}
+{{- end }}
+{{- end }}
+
+{{/* The name of the Secret with the token for applications. It is empty if the chart has no such Secret. */}}
+{{- define "balsa.app" }}
+{{- if and (include "balsa.secret" .) (not .Values.tokenSecret) }}{{ include "balsa.name" . }}-app{{ end }}
+{{- end }}
 
 {{- define "balsa.scheme" -}}
 {{ if include "balsa.tls" . }}https{{ else }}http{{ end }}
@@ -80,9 +97,11 @@ securityContext:
 {{- end }}
 
 {{/* The variables for TLS. Takes the context, and the name of the certificate. */}}
-{{- define "balsa.certificate" -}}
+{{- define "balsa.credentials" -}}
 {{- $own := printf "/etc/balsa-tls/%s" (last .) }}
-{{- if include "balsa.certManager" (first .) }}
+{{- if include "balsa.secret" (first .) }}
+- {name: RAFT_TLS_SECRET_FILE, value: /etc/balsa-tls/secret}
+{{- else if include "balsa.certManager" (first .) }}
 - {name: RAFT_TLS_CERTIFICATE_FILE, value: "{{ $own }}/tls.crt"}
 - {name: RAFT_TLS_KEY_FILE, value: "{{ $own }}/tls.key"}
 - {name: RAFT_TLS_TRUST_STORE, value: "{{ $own }}/ca.crt"}
@@ -143,7 +162,7 @@ spec:
         - {name: PREFIX, value: "{{ $name }}-{{ $root.Values.clusterId }}"}
         - {name: RAFT_ENDPOINTS, value: "{{ include "balsa.scheme" $root }}://{{ $name }}-http:8051"}
         {{- if include "balsa.tls" $root }}
-        {{- include "balsa.certificate" (list $root "backup") | trim | nindent 8 }}
+        {{- include "balsa.credentials" (list $root "backup") | trim | nindent 8 }}
         {{- end }}
       volumeMounts:
         - {name: backup, mountPath: /backup}
@@ -164,8 +183,10 @@ spec:
     - name: tls
       secret:
         optional: true
-        {{- with $root.Values.tlsSecret }}
-        secretName: {{ quote . }}
+        {{- if include "balsa.secret" $root }}
+        secretName: {{ include "balsa.secret" $root | quote }}
+        {{- else if $root.Values.tlsSecret }}
+        secretName: {{ quote $root.Values.tlsSecret }}
         items: [{key: backup.p12, path: backup.p12}, {key: trust.p12, path: trust.p12}, {key: password, path: password}]
         {{- else }}
         secretName: {{ $name }}-backup-tls

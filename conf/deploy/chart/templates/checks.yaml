@@ -14,8 +14,12 @@
 {{- fail (printf "a dependency needs one more value under %s. For a new cluster, set enabled: true. To keep a cluster of the chart 1.0.0, set fullnameOverride: %s" .Chart.Name .Release.Name) }}
 {{- end }}
 
-{{- if and .Values.tokenSecret (not (include "balsa.tls" .)) }}
-{{- fail "tokenSecret needs tlsSecret or certManager.enabled, because tokens could be read on the network" }}
+{{- if and .Values.anybodyOnTheNetworkMayDoAnything (or .Values.existingSecret .Values.tokenSecret (include "balsa.certificates" .)) }}
+{{- fail "anybodyOnTheNetworkMayDoAnything excludes existingSecret, tlsSecret, certManager.enabled and tokenSecret. Remove it to protect the cluster" }}
+{{- end }}
+
+{{- if and .Values.existingSecret (include "balsa.certificates" .) }}
+{{- fail "existingSecret names a shared secret, but the values have certificates too. Remove one of them" }}
 {{- end }}
 
 {{- if and .Values.tlsSecret (include "balsa.certManager" .) }}
@@ -49,12 +53,18 @@
 {{- fail (printf "replicas=%v would stop members. If you did not mean to shrink, put replicas: %v into your values. Otherwise first run: kubectl exec -n %s %s-0 -- /opt/balsa/bin/client.sh member remove %s. Then wait until these pods are not ready, repeat this command, and delete their volume claims" .Values.replicas $present $namespace $name (join " " $surplus)) }}
 {{- end }}
 
-{{- /* Nodes with and without TLS, or of two clusters, cannot talk. The rollout would stop at its first pod. */}}
+{{- /* Nodes of two clusters, or with different protection, cannot talk. The rollout would stop at its first pod. */}}
 {{- $running := dig "data" "cluster.conf" "" (lookup "v1" "ConfigMap" $namespace $name) }}
 {{- with regexReplaceAll `(#|//).*` $running "" }}
 {{- $id := regexReplaceAll `^cluster-id[ =:"]+` (regexFind `cluster-id[ =:"]+[\w.-]+` .) "" }}
-{{- $tls := regexMatch `tls\W+enabled\W+(on|true|yes)` . }}
-{{- if or (ne $id $.Values.clusterId) (eq $tls (empty (include "balsa.tls" $))) }}
-{{- fail (printf "clusterId and the use of TLS cannot change while the cluster runs (it has: %s, TLS %t). Keep them, as with --reuse-values. To turn TLS on or off, run helm uninstall and helm install: the volumes stay" $id $tls) }}
+{{- if ne $id $.Values.clusterId }}
+{{- fail (printf "clusterId cannot change while the cluster runs (it has: %s). Keep it, as with --reuse-values" $id) }}
+{{- end }}
+{{- $selector := dig "spec" "selector" "matchLabels" dict (lookup "apps/v1" "StatefulSet" $namespace $name) }}
+{{- $has := get $selector "balsa/protection" | default (regexMatch `tls\W+enabled\W+(on|true|yes)` . | ternary "certificates" "none") }}
+{{- $gets := include "balsa.secret" $ | empty | ternary (include "balsa.tls" $ | empty | ternary "none" "certificates") "secret" }}
+{{- if and $selector (ne $has $gets) }}
+{{- $keep := eq $has "none" | ternary "set anybodyOnTheNetworkMayDoAnything=true" "keep your values, as with --reuse-values" }}
+{{- fail (printf "the protection would change from %s to %s, and such nodes cannot talk to each other. To change it, with a pause of about a minute, run: kubectl delete statefulset -n %s %s --cascade=foreground. Then repeat this command; the volumes stay, and clients need new credentials. To upgrade without that change, %s" $has $gets $namespace $name $keep) }}
 {{- end }}
 {{- end }}

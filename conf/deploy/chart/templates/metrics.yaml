@@ -19,7 +19,10 @@ spec:
       relabelings:
         - {action: replace, targetLabel: job, replacement: balsa}
         - {action: replace, targetLabel: cluster, replacement: {{ quote .Values.clusterId }}}
-      {{- if include "balsa.tls" . }}
+      {{- if include "balsa.secret" . }}
+      # Helm cannot derive the authority from the secret. A scrape sends no credentials, and the metrics are open.
+      tlsConfig: {insecureSkipVerify: true}
+      {{- else if include "balsa.tls" . }}
       tlsConfig:
         serverName: {{ $name }}-http
         {{- with .Values.tlsSecret }}

@@ -38,7 +38,15 @@ spec:
     matchLabels: {app: {{ $name }}}
   policyTypes: [Ingress]
   ingress:
-    - from:
+    - ports: [{protocol: TCP, port: 7051}]
+      from:
+        - podSelector:
+            matchLabels: {app: {{ $name }}}
+        {{- with .Values.networkPolicy.actorClientsFrom }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    - ports: [{protocol: TCP, port: 8051}]
+      from:
         - podSelector:
             matchLabels: {app: {{ $name }}}
         - podSelector:

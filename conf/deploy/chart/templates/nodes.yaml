@@ -1,5 +1,7 @@
 {{- $name := include "balsa.name" . }}
 {{- $rbac := include "balsa.rbac" . }}
+{{- $secret := include "balsa.secret" . }}
+{{- $app := include "balsa.app" . }}
 {{- $scheme := include "balsa.scheme" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -13,11 +15,18 @@ spec:
   # Starts all pods at once: none is ready without the others.
   podManagementPolicy: Parallel
   selector:
+    {{- if $secret }}
+    # Nodes with and without the secret cannot talk. A selector is immutable, so Kubernetes refuses a rollout that would
+    # mix them: delete the StatefulSet first. The volumes stay.
+    matchLabels: {app: {{ $name }}, balsa/protection: secret}
+    {{- else }}
     matchLabels: {app: {{ $name }}}
+    {{- end }}
   template:
     metadata:
       labels:
         {{- $labels := merge (dict "app" $name) (.Values.podLabels | default dict) (dict "app.kubernetes.io/name" "balsa") }}
+        {{- if $secret }}{{ $_ := set $labels "balsa/protection" "secret" }}{{ end }}
         {{- toYaml $labels | nindent 8 }}
       annotations:
         # The settings are part of the pod, so a node restarts with those of its own revision.
@@ -80,6 +89,9 @@ spec:
               done
               # The copy outlasts a rollback to a chart without that file.
               cp $conf/count.conf /tmp/
+              {{- if $app }}
+              [ ! -e /etc/balsa-tokens/tokens ] || export RAFT_HTTP_TOKEN_FILE=/etc/balsa-tokens/tokens
+              {{- end }}
               {{- if $rbac }}
               # Makes the members follow the pods, after each start and each change of a count above 1.
               (
@@ -103,7 +115,7 @@ spec:
             # For client.sh in this pod.
             - {name: RAFT_ENDPOINTS, value: "{{ $scheme }}://$(POD_NAME).{{ $name }}.$(POD_NAMESPACE).svc.cluster.local:8051"}
             {{- if include "balsa.tls" . }}
-            {{- include "balsa.certificate" (list . "$(POD_NAME)") | trim | nindent 12 }}
+            {{- include "balsa.credentials" (list . "$(POD_NAME)") | trim | nindent 12 }}
             {{- end }}
           ports:
             - {name: raft, containerPort: 7051}
@@ -152,7 +164,7 @@ spec:
             {{- if include "balsa.tls" . }}
             - {name: tls, mountPath: /etc/balsa-tls}
             {{- end }}
-            {{- if .Values.tokenSecret }}
+            {{- if or $app .Values.tokenSecret }}
             - {name: tokens, mountPath: /etc/balsa-tokens}
             {{- end }}
       volumes:
@@ -175,8 +187,11 @@ spec:
                   items: {{ include "balsa.pemFiles" (printf "%s-%d" $name .) }}
               {{- end }}
         {{- end }}
-        {{- with .Values.tlsSecret }}
+        {{- with $secret | default .Values.tlsSecret }}
         - {name: tls, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+        {{- with $app }}
+        - {name: tokens, secret: {secretName: {{ quote . }}, optional: true}}
         {{- end }}
         {{- with .Values.tokenSecret }}
         - {name: tokens, secret: {secretName: {{ quote . }}}}

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ExitCode;
 
 /** The files in {@code conf/deploy} match the behaviour of a node. */
@@ -36,6 +38,34 @@ final class DeploymentTest {
                         NodeExitCode.CORRUPTION.code(),
                         NodeExitCode.BAD_CONFIG.code(),
                         NodeExitCode.REFUSED.code());
+    }
+
+    @Test
+    void allServicesHaveTheSameSandbox() throws IOException {
+        List<String> sandbox = Files.readAllLines(FOLDER.resolve("balsa@.service")).stream()
+                .dropWhile(line -> !line.startsWith("# The sandbox"))
+                .takeWhile(line -> !line.isEmpty())
+                .toList();
+
+        assertThat(sandbox).contains("CapabilityBoundingSet=", "SystemCallFilter=@system-service");
+        assertThat(Files.readAllLines(FOLDER.resolve("balsa-backup@.service"))).containsAll(sandbox);
+        assertThat(Files.readAllLines(FOLDER.resolve("balsa-cds.service"))).containsAll(sandbox);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"container.conf", "compose.conf", "replicas.conf", "statefulset.yml", "spring.yml"})
+    void eachConfigurationHasASecretAndDoesNotOptOut(String file) {
+        assertThat(FOLDER.resolve(file))
+                .content()
+                .containsPattern("(?m)^[^#]*(tls.secret-file = |RAFT_TLS_SECRET_FILE, )")
+                .doesNotContainIgnoringCase("anybody");
+    }
+
+    /** The last release selects by {@code app} alone, so Kubernetes refuses to mix its pods with these. */
+    @ParameterizedTest
+    @ValueSource(strings = {"statefulset.yml", "spring.yml"})
+    void theSelectorOfAStatefulSetNamesItsProtection(String file) {
+        assertThat(FOLDER.resolve(file)).content().contains(", balsa/protection: secret}\n  template:\n");
     }
 
     /** Nodes must find each other before they are ready. Clients must find only nodes that are ready. */
@@ -63,7 +93,7 @@ final class DeploymentTest {
         NodeConfig config = NodeConfig.load(FOLDER.resolve("container.conf"));
         config.requirePeers();
         assertThat(recipe)
-                .contains("http://127.0.0.1:" + config.http().port() + "/alive")
+                .contains("https://127.0.0.1:" + config.http().port() + "/alive")
                 .contains("EXPOSE 7051 " + config.http().port());
     }
 
@@ -140,7 +170,10 @@ final class DeploymentTest {
                     .containsExactlyInAnyOrderElementsOf(nodes);
             assertThat(config.settings().address()).contains("@" + node + ":7051/");
             assertThat(compose)
-                    .contains("\n  " + node + ":\n", "hostname: " + node + "\n", "[\"" + node + ":/data\"]")
+                    .contains(
+                            "\n  " + node + ":\n",
+                            "hostname: " + node + "\n",
+                            "[\"" + node + ":/data\", \"credentials:/data/credentials\"]")
                     .contains("[\"" + config.http().peers().get(node) + ":"
                             + config.http().port() + "\"]");
         }
