@@ -1,8 +1,7 @@
 package io.balsa.it.manual;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.balsa.Raft;
+import io.balsa.config.HttpSettings;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
@@ -15,19 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Deploys three nodes with the files and commands of {@code deploy.md}, and goes on with {@code security.md}. Each host
- * is a folder and an address of loopback. The nodes run in this JVM in place of systemd.
+ * Deploys three nodes with the files and commands of {@code deploy.md}. Each host is a folder and an address of
+ * loopback. The nodes run in this JVM in place of systemd.
  */
 final class DeployPageIT {
-    /** These lines need root or another host, or unpack the distribution that the test already has. */
-    private static final String LEFT_OUT = "(?m)^(scp|useradd|chown|tar) .*\n|^runuser -u balsa -- ";
+    /** These lines need root, or unpack the distribution that the test already has. */
+    private static final String LEFT_OUT = "(?m)^(useradd|chown|tar) .*\n|^runuser -u balsa -- ";
 
     private static final String IN_THIS_JVM = "raft { http.embedded = on, warmup = off }";
 
     @TempDir
     private Path folder;
 
-    private final List<Integer> ports = Ports.free(2);
+    private final int port = Ports.freeWithHttp();
     private final List<Raft> nodes = new ArrayList<>();
 
     @AfterEach
@@ -36,12 +35,11 @@ final class DeployPageIT {
     }
 
     @Test
-    void threeHostsWithTlsAndTokens() throws Exception {
+    void threeHostsWithOneSecret() throws Exception {
         Files.createSymbolicLink(folder.resolve("bin"), Shell.HOME.resolve("bin"));
         Files.createDirectory(folder.resolve("conf"));
         PageCommands deploy = workstation("deploy.md");
-        deploy.show("certs.sh authority");
-        deploy.run(deploy.block("openssl rand"));
+        deploy.run(deploy.block("certs.sh secret"));
         for (int number = 1; number <= 3; number++) {
             install(number);
         }
@@ -52,24 +50,13 @@ final class DeployPageIT {
 
         deploy.save("conf/cluster.conf");
         deploy.showWhen("client.sh status", Reports::isCalm);
-        deploy.show("-X PUT");
-        assertThat(deploy.show("db2.example:8051/api")).isEqualTo("hello");
-        useCertificateOfClient(workstation("security.md"));
-    }
-
-    private void useCertificateOfClient(PageCommands security) throws Exception {
-        security.show("certs.sh client");
-        security.show("-X DELETE");
-        security.save("operator.conf");
-        assertThat(security.show("--config operator.conf")).isEqualTo("hello\n");
-        assertThat(security.show("--cert-type P12")).isEqualTo("hello");
-        security.show("--dir new");
     }
 
     private void install(int number) throws Exception {
+        Files.copy(
+                folder.resolve("shop.secret"),
+                Files.createDirectory(root(number)).resolve("shop.secret"));
         host(number).save("shop.conf");
-        host(number).save("node-" + number + ".conf");
-        runOnHost(number, "scp ");
         runOnHost(number, "useradd ");
     }
 
@@ -79,10 +66,7 @@ final class DeployPageIT {
     }
 
     private PageCommands workstation(String page) {
-        Placeholders names = network()
-                .files(folder, "operator.conf", "operator.token", "certs/authority.pem")
-                .files(folder, "certs/operator.p12", "certs/trust.p12", "certs/password");
-        return new PageCommands(page, folder, names);
+        return new PageCommands(page, folder, network().files(folder, "shop.secret"));
     }
 
     private PageCommands host(int number) {
@@ -91,16 +75,15 @@ final class DeployPageIT {
                 .put("/opt/balsa", Shell.HOME)
                 .put("/etc/balsa", root(number).resolve("etc"))
                 .put("/var/lib/balsa", root(number).resolve("var"));
-        return new PageCommands("deploy.md", folder, names);
+        return new PageCommands("deploy.md", root(number), names);
     }
 
     private Placeholders network() {
-        Placeholders names = new Placeholders().put("7051", ports.get(0)).put("8051", ports.get(1));
+        Placeholders names = new Placeholders().put("7051", port).put("8051", HttpSettings.beside(port));
         for (int number = 1; number <= 3; number++) {
-            String host = "db" + number + ".example";
-            names.put(host, address(number)).put("dns:" + host, "ip:" + address(number));
+            names.put("db" + number + ".example", address(number));
         }
-        return names.put("10.0.0.9", "127.0.0.1");
+        return names;
     }
 
     private Path root(int number) {
