@@ -23,7 +23,13 @@ public sealed interface Request {
     }
 
     /** Commands with consecutive sequences of one session. */
-    record Submit(long session, long firstSequence, long firstUnacknowledged, byte[][] commands) implements Request {}
+    record Submit(long session, long firstSequence, long firstUnacknowledged, byte[][] commands, boolean inOrder)
+            implements Request {
+        /** Asks for order if it says which replies are acknowledged. */
+        public Submit(long session, long firstSequence, long firstUnacknowledged, byte[][] commands) {
+            this(session, firstSequence, firstUnacknowledged, commands, firstUnacknowledged > 0);
+        }
+    }
 
     /** Asks for a new session. */
     record OpenSession(Optional<Long> expireAfterMillis) implements Request {}

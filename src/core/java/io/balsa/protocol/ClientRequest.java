@@ -38,8 +38,9 @@ public sealed interface ClientRequest extends RaftMessage {
      *
      * @param session from {@link OpenSession}, or 0 for commands without a session, which must not be sent again
      * @param firstSequence the sequence of the first command, 1 and up; 0 without a session
-     * @param firstUnacknowledged the client will not ask again for a reply below this sequence; 0 when it does not say.
-     *     If it does say, the commands are rejected as busy until all sequences from this one up to them are applied
+     * @param firstUnacknowledged the client will not ask again for a reply below this sequence; 0 when it does not say
+     * @param inOrder whether the commands are rejected as busy until all sequences from {@code firstUnacknowledged} up
+     *     to them are applied. Only a client that repeats its lowest sequences first may ask for that
      */
     record Submit(
             Target target,
@@ -49,7 +50,8 @@ public sealed interface ClientRequest extends RaftMessage {
             long firstSequence,
             long firstUnacknowledged,
             byte[][] commands,
-            Optional<Long> timeoutMillis)
+            Optional<Long> timeoutMillis,
+            Optional<Boolean> inOrder)
             implements ClientRequest {
         public Submit(
                 Target target,
@@ -60,6 +62,27 @@ public sealed interface ClientRequest extends RaftMessage {
                 long firstUnacknowledged,
                 byte[][] commands) {
             this(target, request, client, session, firstSequence, firstUnacknowledged, commands, Optional.empty());
+        }
+
+        public Submit(
+                Target target,
+                long request,
+                Client client,
+                long session,
+                long firstSequence,
+                long firstUnacknowledged,
+                byte[][] commands,
+                Optional<Long> timeoutMillis) {
+            this(
+                    target,
+                    request,
+                    client,
+                    session,
+                    firstSequence,
+                    firstUnacknowledged,
+                    commands,
+                    timeoutMillis,
+                    Optional.empty());
         }
 
         public Submit {

@@ -31,6 +31,7 @@ final class GrowingMessagesTest {
     private static final Set<String> ADDED = Set.of(
             "Hello.formats",
             "Hello.edition",
+            "ClientRequest$Submit.inOrder",
             "AppendEntries$Request.noLease",
             "AppendEntries$Response.promise",
             "Hello.replica",

@@ -15,6 +15,7 @@ import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.server.Tuning;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +54,7 @@ final class SessionOrderTest {
 
     @Test
     void aRenewalOvertakesButLetsNoOtherCommandFollow() {
-        assertStatus(cluster.submitAs(session, 3, 2, MachineAddress.renewal()), Status.DONE);
+        assertStatus(cluster.submitAs(session, 3, 2, MachineAddress.renewal(), Optional.of(true)), Status.DONE);
 
         assertStatus(submit(1, 1, "given up"), Status.SETTLED);
         assertBusy(submit(4, 2, "fourth"));
@@ -67,8 +68,15 @@ final class SessionOrderTest {
         assertStatus(submit(2, 0, "second"), Status.DONE);
     }
 
+    /** A client of 1.3.0 repeats commands in any order, so it might never send the one that the others wait for. */
+    @Test
+    void aClientThatDoesNotAskForOrderIsNotSentBack() {
+        assertStatus(cluster.submitAs(session, 2, 1, "second".getBytes(UTF_8), Optional.empty()), Status.DONE);
+        assertStatus(cluster.submitAs(session, 1, 1, "first".getBytes(UTF_8), Optional.empty()), Status.DONE);
+    }
+
     private ClientReply submit(long sequence, long firstUnacknowledged, String word) {
-        return cluster.submitAs(session, sequence, firstUnacknowledged, word.getBytes(UTF_8));
+        return cluster.submitAs(session, sequence, firstUnacknowledged, word.getBytes(UTF_8), Optional.of(true));
     }
 
     private static void assertStatus(ClientReply reply, Status status) {

@@ -76,7 +76,7 @@ public abstract class PendingRequest {
         return callersSession() != 0
                 && lane() == Lane.COMMAND
                 && message() instanceof Request.Submit submit
-                && submit.firstUnacknowledged() > 0
+                && submit.inOrder()
                 && submit.firstUnacknowledged() < submit.firstSequence();
     }
 

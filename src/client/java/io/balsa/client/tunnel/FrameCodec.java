@@ -133,6 +133,9 @@ final class FrameCodec {
         if (request instanceof Request.Submit submit) {
             out.number(submit.session()).number(submit.firstSequence()).number(submit.firstUnacknowledged());
             out.list(Arrays.asList(submit.commands()), ByteWriter::bytes);
+            if (submit.inOrder()) {
+                out.flag(true);
+            }
             return SUBMIT;
         } else if (request instanceof Request.Query query) {
             out.octet(CONSISTENCIES.indexOf(query.consistency())).number(query.maxAgeMillis());
@@ -175,8 +178,7 @@ final class FrameCodec {
     static Frame readOfClient(int type, long id, ByteReader<RuntimeException> in) {
         return switch (type) {
             case PING -> new Frame.Ping(id);
-            case SUBMIT ->
-                new Frame.Relay(id, in.number(), new Request.Submit(in.number(), in.number(), in.number(), blocks(in)));
+            case SUBMIT -> new Frame.Relay(id, in.number(), submit(in));
             case QUERY -> new Frame.Relay(id, in.number(), query(in));
             case OPEN_SESSION -> new Frame.Relay(id, in.number(), new Request.OpenSession(millis(in)));
             case CLOSE_SESSION -> new Frame.Relay(id, in.number(), new Request.CloseSession(in.number()));
@@ -210,6 +212,10 @@ final class FrameCodec {
             case CONTINUED -> new Frame.Continued(id, in.number(), in.bytes(), in.bytes(), in.number());
             default -> new Frame.Unknown(id);
         };
+    }
+
+    private static Request submit(ByteReader<RuntimeException> in) {
+        return new Request.Submit(in.number(), in.number(), in.number(), blocks(in), in.hasMore() && in.flag());
     }
 
     private static Frame ask(long id, long timeoutMillis, String address, ByteReader<RuntimeException> in) {

@@ -81,7 +81,8 @@ public final class ActorEndpoint extends Endpoint {
                     submit.firstSequence(),
                     submit.firstUnacknowledged(),
                     submit.commands(),
-                    timeoutMillis);
+                    timeoutMillis,
+                    Optional.of(submit.inOrder()));
         } else if (request instanceof Request.Query query) {
             return new ClientRequest.Query(
                     target,

@@ -28,11 +28,17 @@ public final class Proposals {
         this.urgency = urgency;
     }
 
-    /** Returns the content of a request's entries. An urgent command does not wait for others of its session. */
+    /**
+     * Returns the content of a request's entries. A command waits for others of its session only if its client asks for
+     * that, and it is not urgent.
+     */
     public List<Payload> payloadsOf(ClientRequest.Submit request) {
         boolean isBehindOthers =
                 request.firstUnacknowledged() > 0 && request.firstUnacknowledged() < request.firstSequence();
-        return ClientPayloads.of(request, isBehindOthers && keepsOrder() && urgency.isUrgent(request.commands()));
+        boolean mayOvertake = isBehindOthers
+                && keepsOrder()
+                && (!request.inOrder().orElse(false) || urgency.isUrgent(request.commands()));
+        return ClientPayloads.of(request, mayOvertake);
     }
 
     /** The commands of several sessions have one answer, so none of them can be sent back to wait for its turn. */

@@ -57,6 +57,16 @@ final class FrameFormatTest {
     }
 
     @Test
+    void commandsSayAtTheirEndThatTheyAskForOrder() throws ProtocolException {
+        List<Frame> frames = List.of(new Frame.Relay(7, 1, new Request.Submit(2, 3, 3, new byte[][] {{9}}, true)));
+
+        node.read(WebSocket.encode(frames, MASK), 1);
+
+        assertThat(WebSocket.encode(frames, NO_MASK)).endsWith(bytes("00000001 09 01"));
+        assertThat(node.frames()).usingRecursiveComparison().isEqualTo(frames);
+    }
+
+    @Test
     void theFormatOfAContinuedQueryIsKept() throws ProtocolException {
         Frame frame = new Frame.Continued(7, 1, new byte[] {2}, new byte[] {3}, 4);
         byte[] encoded =

@@ -46,7 +46,7 @@ public final class SampleFrames implements TunnelReader.Receiver {
                         new AdminQuestion.Transfer(Optional.of("n2")),
                         new AdminQuestion.ChangeMembers(members)));
         Stream<Frame> others = Stream.of(
-                new Frame.Relay(1, 2, new Request.Submit(3, 4, 5, TWO)),
+                new Frame.Relay(1, 2, new Request.Submit(3, 4, 5, TWO, false)),
                 new Frame.Relay(2, 3, new Request.Query(Consistency.STALE, 7, true, TWO, Optional.of(8L), false)),
                 new Frame.Relay(3, 4, new Request.OpenSession(Optional.of(9L))),
                 new Frame.Relay(4, 5, new Request.CloseSession(6)),

@@ -238,16 +238,26 @@ public final class Cluster {
 
     /** Sends the leader a command of a session with this sequence number, and runs until it is answered. */
     public ClientReply.Submitted submitAs(long session, long sequence, String word) {
-        return (ClientReply.Submitted) submitAs(session, sequence, 0, word.getBytes(StandardCharsets.UTF_8));
+        return (ClientReply.Submitted)
+                submitAs(session, sequence, 0, word.getBytes(StandardCharsets.UTF_8), Optional.empty());
     }
 
     /** Does the same for a client that acknowledges the replies below {@code floor}. */
-    public ClientReply submitAs(long session, long sequence, long floor, byte[] command) {
+    public ClientReply submitAs(long session, long sequence, long floor, byte[] command, Optional<Boolean> inOrder) {
         long request = client.nextRequest();
         byte[][] commands = {command};
         client.send(
                 servers.get(leader()),
-                to -> new ClientRequest.Submit(SimEnvironment.TARGET, request, to, session, sequence, floor, commands));
+                to -> new ClientRequest.Submit(
+                        SimEnvironment.TARGET,
+                        request,
+                        to,
+                        session,
+                        sequence,
+                        floor,
+                        commands,
+                        Optional.empty(),
+                        inOrder));
         return awaitAnswer(request);
     }
 
