@@ -15,6 +15,7 @@ import io.balsa.config.NodeConfig;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.StateMachine;
+import io.balsa.model.OwnerOnly;
 import io.balsa.node.ConfiguredMachines;
 import io.balsa.node.ConfiguredShards;
 import io.balsa.node.Guardian;
@@ -30,7 +31,11 @@ import io.balsa.startup.ListeningAddress;
 import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.QueuedLogger;
+import io.balsa.tls.SharedSecret;
 import io.balsa.trace.RaftEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +78,15 @@ public final class Raft implements BalsaClient, AutoCloseable {
         this.connection = connection;
         this.ended = ActorSystemStarter.whenEnded(node.system()).thenRun(this::onEnded);
         this.hook = new ShutdownHook(node, connection);
+    }
+
+    /**
+     * Writes a random secret for {@code raft.tls.secret-file}, unless the file exists. Only the owner of this process
+     * can read the file, and the folders that are created for it.
+     */
+    public static void createSecretIfMissing(Path file) throws IOException {
+        Files.createDirectories(file.toAbsolutePath().getParent(), OwnerOnly.folder());
+        SharedSecret.createIfMissing(file);
     }
 
     /**

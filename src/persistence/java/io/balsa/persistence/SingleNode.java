@@ -7,6 +7,8 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.persistence.machine.JournalMachine;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,8 @@ import org.apache.pekko.cluster.Cluster;
 /**
  * The node of an application that names no cluster. Two instances of such an application would each have their own
  * journal, and run the same entities unnoticed. So it does not start where a cluster seems to be meant, and it serves
- * no Pekko Cluster of several members.
+ * no Pekko Cluster of several members. Its port is for tools, and serves only those that can read the secret in its
+ * folder.
  */
 final class SingleNode {
     private static final String NAME = "local";
@@ -35,6 +38,7 @@ final class SingleNode {
             "raft.join",
             "raft.discovery.address",
             "raft.tls.enabled",
+            "raft.tls.secret-file",
             "raft.client.endpoints",
             "raft.client.token",
             "raft.client.token-file");
@@ -79,21 +83,33 @@ final class SingleNode {
         Path folder = Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
         LocalPort port = LocalPort.choose(HOST, folder.resolveSibling(NAME + ".port"));
         String address = HOST + ":" + port.number();
+        Path secret = secretIn(folder);
         this.system = system;
         this.isInPekkoCluster = system.settings().HasCluster();
         this.node = Raft.start(
-                settings(config, address),
+                settings(config, address, secret),
                 NamedMachines.of(new KeyValueMachine()).with(JournalMachine.NAME, new JournalMachine()));
         system.registerOnTermination((Runnable) node::close);
         node.whenStopped().thenAccept(this::onStopped);
         port.remember();
         system.log()
                 .warning(
-                        "Balsa keeps the journal on a single node in {}, at {}. It is not replicated, and no other"
-                                + " instance sees it. For a cluster, {}",
+                        "Balsa keeps the journal on a single node in {}. It is not replicated, and no other instance"
+                                + " sees it. Tools reach it with --endpoints {} --secret-file {}. For a cluster, {}",
                         folder,
                         address,
+                        secret,
                         NEXT_STEP);
+    }
+
+    private static Path secretIn(Path folder) {
+        Path file = folder.resolve("tools.secret");
+        try {
+            Raft.createSecretIfMissing(file);
+            return file;
+        } catch (IOException failed) {
+            throw new UncheckedIOException("cannot write " + file + "; make raft.data-dir writable", failed);
+        }
     }
 
     static boolean namesACluster(Config config) {
@@ -136,7 +152,7 @@ final class SingleNode {
                 .findFirst();
     }
 
-    private static Config settings(Config application, String address) {
+    private static Config settings(Config application, String address, Path secret) {
         Map<String, String> own = Map.of(
                 "raft.cluster-id",
                 NAME,
@@ -144,6 +160,8 @@ final class SingleNode {
                 NAME,
                 "raft.peers." + NAME,
                 address,
+                "raft.tls.secret-file",
+                secret.toString(),
                 "raft.membership.listen-before-founding",
                 "off",
                 "raft.warmup",

@@ -1,5 +1,9 @@
 package io.balsa.persistence;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_EXECUTE;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.balsa.cli.InProcessClient;
+import io.balsa.cli.InProcessClient.Ended;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
@@ -16,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +45,7 @@ final class SingleNodeGuardsTest {
                 "discovery.address = \"a-{n}:1\"",
                 "join = on",
                 "tls.enabled = on",
+                "tls.secret-file = secret",
                 "client.endpoints = [\"http://a\"]",
                 "client.token-file = token"
             })
@@ -73,6 +81,36 @@ final class SingleNodeGuardsTest {
         String first = addressOfOneStart(folder);
 
         assertThat(addressOfOneStart(folder)).isEqualTo(first);
+    }
+
+    @Test
+    @Tag("long")
+    void onlyToolsThatCanReadItsFolderReachIt(@TempDir Path folder) throws IOException {
+        ActorSystem<Void> system = Applications.start(folder, "");
+        try {
+            ClassicEntity.recover(system, "cart").persist("tea");
+            String address = "127.0.0.1:"
+                    + Files.readString(folder.resolve("local.port")).strip();
+            Path secret = folder.resolve("local/tools.secret");
+
+            Ended owner =
+                    listIds(folder, "--endpoints", address, "--secret-file", secret.toString(), "--timeout", "60s");
+            Ended stranger = listIds(folder, "--endpoints", address, "--timeout", "3s");
+
+            assertThat(owner.out()).as(owner.err()).asString(UTF_8).contains("cart");
+            assertThat(stranger.out()).isEmpty();
+            assertThat(stranger.code()).as(stranger.err()).isNotZero();
+            assertThat(Files.getPosixFilePermissions(secret)).containsOnly(OWNER_READ, OWNER_WRITE);
+            assertThat(Files.getPosixFilePermissions(secret.getParent()))
+                    .containsOnly(OWNER_READ, OWNER_WRITE, OWNER_EXECUTE);
+        } finally {
+            PekkoApplications.stop(system);
+        }
+    }
+
+    private static Ended listIds(Path home, String... options) {
+        Stream<String> verb = Stream.of("query", "--machine", "journal", "ListIds");
+        return InProcessClient.run(home, Stream.concat(verb, Stream.of(options)).toArray(String[]::new));
     }
 
     private static String addressOfOneStart(Path folder) {
