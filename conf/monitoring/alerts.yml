@@ -144,7 +144,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Files of the data folder of {{ $labels.instance }} have vanished (group {{ or $labels.exported_group $labels.group }})"
-          description: "It takes no entries. Before you stop any node, run: client.sh backup save FILE."
+          description: "It takes no entries. Before you stop any node, run: client.sh backup save FILE --with-deleted-data."
       - alert: BalsaAddressDiffers
         expr: raft_alarm{alarm="address-differs"} == 1
         for: 15m

@@ -167,7 +167,7 @@ tests:
           - exp_labels: {severity: critical, job: balsa, cluster: a, group: main, instance: a1, alarm: folder-lost}
             exp_annotations:
               summary: 'Files of the data folder of a1 have vanished (group main)'
-              description: 'It takes no entries. Before you stop any node, run: client.sh backup save FILE.'
+              description: 'It takes no entries. Before you stop any node, run: client.sh backup save FILE --with-deleted-data.'
 
   - name: a machine is added on some nodes only
     interval: 1m

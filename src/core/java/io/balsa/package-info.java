@@ -113,7 +113,7 @@
  *                                               flight
  *   backup, restore and forced recovery         storage.offline.Backup, storage.offline.ForcedConfiguration
  *   a running cluster sends a backup            client.BackupDownload, role.read.BackupAwaitingIndex,
- *                                               journal.BackupSender
+ *                                               role.state.BackupSnapshots, journal.BackupSender
  *   a restored log begins a generation          role.replica.NextGeneration chooses it,
  *                                               machine.apply.Generations applies it
  *   what must not change on disk                the files listed in the package-info of storage; the tests in released

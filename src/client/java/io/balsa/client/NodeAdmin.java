@@ -50,12 +50,6 @@ public interface NodeAdmin {
     /** Returns the snapshots of the node. */
     CompletionStage<AdminReply.Snapshots> snapshots(String address);
 
-    /** Returns a piece of a backup, as {@code AdminRequest.GetBackup} describes. */
-    @InternalApi
-    default CompletionStage<AdminReply.BackupPiece> backup(String address, long backup, long piece) {
-        return ask(address, new AdminQuestion.Backup(backup, piece), AdminReply.BackupPiece.class);
-    }
-
     /**
      * Asks the leader to change the members of the cluster (§6).
      *

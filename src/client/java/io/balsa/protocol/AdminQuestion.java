@@ -54,7 +54,7 @@ public sealed interface AdminQuestion {
     private static Optional<AdminQuestion> read(String name, ByteReader<RuntimeException> in) {
         return switch (name) {
             case "LOG" -> Optional.of(new Log(in.number(), in.number()));
-            case "BACKUP" -> Optional.of(new Backup(in.number(), in.number()));
+            case "BACKUP" -> Optional.of(new Backup(in.number(), in.number(), in.hasMore() && in.flag()));
             case "SKIP" -> Optional.of(new Skip(in.number()));
             case "TRANSFER" -> Optional.of(new Transfer(in.flagged(ByteReader::text)));
             case "MEMBERS" -> Optional.of(ChangeMembers.read(in));
@@ -113,9 +113,13 @@ public sealed interface AdminQuestion {
     }
 
     /** Asks for a piece of a backup. */
-    record Backup(long backup, long piece) implements AdminQuestion {
+    record Backup(long backup, long piece, boolean withDeletedData) implements AdminQuestion {
         /** The piece that ends a download. */
         public static final long CANCEL = -1;
+
+        /** The last sentence of each refusal of a backup that could be had with deleted data. */
+        public static final String WAY_OUT = "To save the data now, including deleted keys and values, add"
+                + " --with-deleted-data, or withDeletedData=true over HTTP";
 
         @Override
         public boolean isRepeatable() {
@@ -130,6 +134,9 @@ public sealed interface AdminQuestion {
         @Override
         public void write(ByteWriter out) {
             out.text("BACKUP").number(backup).number(piece);
+            if (withDeletedData) {
+                out.flag(true);
+            }
         }
     }
 

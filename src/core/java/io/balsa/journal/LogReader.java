@@ -7,6 +7,7 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.LogRead;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.storage.CorruptionException;
+import io.balsa.storage.RewrittenSnapshot;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
@@ -38,12 +39,13 @@ public final class LogReader {
 
     /**
      * @param storage its log and its snapshots, which other actors write at the same time
+     * @param withoutReplies removes the saved replies from the sessions of a backup
      */
-    public static Behavior<LogRead> create(Storage storage) {
+    public static Behavior<LogRead> create(Storage storage, RewrittenSnapshot.SessionFilter withoutReplies) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> reading(
                 storage.log(),
                 storage.snapshots(),
-                new BackupSender(storage, timers, FrameLimit.of(context.getSystem())),
+                new BackupSender(storage, withoutReplies, timers, FrameLimit.of(context.getSystem())),
                 ActorLog.unlessOff(context.getLog(), context))));
     }
 
@@ -57,6 +59,9 @@ public final class LogReader {
                 .onMessage(LogRead.Snapshots.class, list -> onSnapshots(log, snapshots, list))
                 .onMessage(LogRead.BeginBackup.class, begin -> after(() -> backups.begin(begin)))
                 .onMessage(LogRead.ContinueBackup.class, next -> after(() -> backups.send(next.request())))
+                .onMessage(LogRead.BackupSnapshotSaved.class, saved -> after(() -> backups.onSnapshot(saved)))
+                .onMessage(LogRead.BackupSnapshotFailed.class, none -> after(() -> backups.onNoSnapshot(none.reason())))
+                .onMessage(LogRead.BackupStillWaiting.class, timer -> after(() -> backups.answerHeld(timer.backup())))
                 .onMessage(LogRead.BackupAbandoned.class, silent -> after(() -> backups.end(silent.backup())))
                 .onSignal(PostStop.class, stop -> after(backups::close))
                 .build();

@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
@@ -30,7 +31,8 @@ public sealed interface AdminRequest extends RaftMessage {
         if (question instanceof AdminQuestion.Log log) {
             return new GetLog(target, request, replyTo, log.from(), log.to());
         } else if (question instanceof AdminQuestion.Backup backup) {
-            return new GetBackup(target, request, replyTo, backup.backup(), backup.piece());
+            Optional<Boolean> withDeletedData = backup.withDeletedData() ? Optional.of(true) : Optional.empty();
+            return new GetBackup(target, request, replyTo, backup.backup(), backup.piece(), withDeletedData);
         } else if (question instanceof AdminQuestion.Skip skip) {
             return new Skip(target, request, replyTo, skip.index());
         } else if (question instanceof AdminQuestion.Transfer transfer) {
@@ -83,10 +85,22 @@ public sealed interface AdminRequest extends RaftMessage {
      * @param backup a random number that names the download
      * @param piece 0 begins the download, and each request asks for the next piece or repeats the last one; {@link
      *     #CANCEL} ends it
+     * @param withDeletedData true for the snapshot and the log that the server has. Otherwise it takes a new snapshot
+     *     of the live data, and shows that by an empty piece 0. Servers up to 1.3.0 always send what they have
      */
-    record GetBackup(Target target, long request, ActorRef<AdminReply> replyTo, long backup, long piece)
+    record GetBackup(
+            Target target,
+            long request,
+            ActorRef<AdminReply> replyTo,
+            long backup,
+            long piece,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> withDeletedData)
             implements AdminRequest {
         public static final long CANCEL = -1;
+
+        public GetBackup(Target target, long request, ActorRef<AdminReply> replyTo, long backup, long piece) {
+            this(target, request, replyTo, backup, piece, Optional.empty());
+        }
     }
 
     /** Asks the leader to make all members digest their state at one index; answered by {@link AdminReply.Begun}. */

@@ -70,6 +70,19 @@ public sealed interface LogRead {
     /** An operator's request for a further piece of a backup. The reader answers the operator directly. */
     record ContinueBackup(AdminRequest.GetBackup request) implements LogRead {}
 
+    /**
+     * A snapshot for the waiting backups is valid.
+     *
+     * @param cleanUpTo it has nothing that the entries up to this index have deleted
+     */
+    record BackupSnapshotSaved(EntryId last, long cleanUpTo) implements LogRead {}
+
+    /** No snapshot without deleted data can be taken. The backups that wait for one are refused. */
+    record BackupSnapshotFailed(String reason) implements LogRead {}
+
+    /** The reader's own timer, which answers a request that waits for the snapshot of its backup. */
+    record BackupStillWaiting(long backup) implements LogRead {}
+
     /** The reader's own timer, which ends a backup whose operator asks for no more pieces. */
     record BackupAbandoned(long backup) implements LogRead {}
 

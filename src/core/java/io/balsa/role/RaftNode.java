@@ -15,6 +15,7 @@ import io.balsa.machine.context.ApplierParts;
 import io.balsa.machine.context.DiskParts;
 import io.balsa.machine.context.SnapshotParts;
 import io.balsa.machine.context.UnansweredQueries;
+import io.balsa.machine.session.Sessions;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.measure.Stopwatch;
 import io.balsa.protocol.LogRead;
@@ -205,7 +206,8 @@ public final class RaftNode {
         int folders = hosting.shard().map(Hosting.Shard::count).orElse(1);
         SnapshotStore snapshots = storage.snapshots();
         return Behaviors.setup(context -> {
-            ActorRef<LogRead> reader = blocking(context, LogReader.create(storage), "log-reader");
+            ActorRef<LogRead> reader =
+                    blocking(context, LogReader.create(storage, Sessions::copyWithoutReplies), "log-reader");
             ActorRef<SnapshotWriter.Command> writer = blocking(
                     context,
                     ActorLog.namingShard(

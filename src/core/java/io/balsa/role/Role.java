@@ -153,7 +153,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(AdminRequest.Transfer.class, stay(admin::onTransfer))
                 .onMessage(AdminRequest.TriggerSnapshot.class, stay(node.logCompaction()::trigger))
                 .onMessage(AdminRequest.ListSnapshots.class, stay(admin::onListSnapshots))
-                .onMessage(AdminRequest.GetBackup.class, stay(admin::onGetBackup))
+                .onMessage(AdminRequest.GetBackup.class, stay(piece -> admin.onGetBackup(piece, leader().isPresent())))
                 .onMessage(AdminRequest.ChangeMembers.class, stay(admin::onChangeMembers))
                 .onMessage(
                         AdminRequest.class,

@@ -3,6 +3,7 @@ package io.balsa.storage;
 import io.balsa.InternalApi;
 import io.balsa.model.Snapshot;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,25 @@ public final class OpenSnapshot implements AutoCloseable {
         return description.snapshot();
     }
 
+    SnapshotFile description() {
+        return description;
+    }
+
+    /** Returns whether {@link #next} has yet to reach the snapshot's own file. */
+    boolean isInFiles() {
+        return packedPosition < packed.snapshotAt();
+    }
+
+    /** Returns how much of the snapshot's own file {@link #next} has read. */
+    long position() {
+        return position;
+    }
+
+    /** Returns the bytes of the sessions, unchecked. */
+    InputStream sessions() {
+        return description.sessionsIn(file);
+    }
+
     public boolean hasNext() {
         return position < description.bytes();
     }
@@ -54,7 +74,7 @@ public final class OpenSnapshot implements AutoCloseable {
      * @throws StorageException when the disk failed
      */
     public byte[] next(int maxBytes) {
-        if (packedPosition < packed.snapshotAt()) {
+        if (isInFiles()) {
             return nextOfFiles(maxBytes);
         }
         long checked = description.bytes() - Integer.BYTES;

@@ -5,6 +5,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.Invariant;
 import io.balsa.model.Snapshot;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -142,6 +143,10 @@ public record SnapshotFile(
     /** Returns the sessions as they are in the file. */
     SnapshotPart sessionsOn(Disk disk) {
         return out -> copy(disk, head, sessions, out);
+    }
+
+    InputStream sessionsIn(Disk.File file) {
+        return new PartInput(file, head, sessions);
     }
 
     /** Returns the state machine as it is in the file. */

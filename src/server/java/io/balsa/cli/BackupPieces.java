@@ -24,23 +24,24 @@ import java.util.function.Supplier;
 
 /** The pieces of a running cluster's backup, for a verb that waits for each. */
 record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
-    static <T> T ofCluster(ClientMain client, boolean namesGroup, Function<Iterator<byte[]>, T> receiver) {
+    static <T> T ofCluster(
+            ClientMain client, boolean namesGroup, boolean withDeletedData, Function<Iterator<byte[]>, T> receiver) {
         ClusterView view =
                 ClusterView.from(await(client.administration().group().awaitLeader()));
         if (view.hasShards() && !namesGroup) {
             throw new BackupSource.HasShards(
-                    view.group(), view.shardGroups(), new Groups(client, view, new AtomicBoolean()));
+                    view.group(), view.shardGroups(), new Groups(client, view, withDeletedData, new AtomicBoolean()));
         }
-        return pass(prepare(client.cluster().nodes(), view), receiver);
+        return pass(prepare(client.cluster().nodes(), view, withDeletedData), receiver);
     }
 
     /** @param hasWaitedInVain once a shard has had no leader in time, the others are not waited for */
-    private record Groups(ClientMain client, ClusterView main, AtomicBoolean hasWaitedInVain)
+    private record Groups(ClientMain client, ClusterView main, boolean withDeletedData, AtomicBoolean hasWaitedInVain)
             implements BackupSource.OfGroups {
         @Override
         public <T> T downloadBackup(String group, Function<Iterator<byte[]>, T> receiver) {
             if (group.equals(main.group())) {
-                return ofCluster(client, true, receiver);
+                return ofCluster(client, true, withDeletedData, receiver);
             }
             ShardVisitor visitor = new ShardVisitor(client.administration().group(), main.answers());
             GroupAccess shard = await(visitor.shards(one -> one.group().equals(group))).stream()
@@ -49,7 +50,7 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
                     .access();
             ClusterView view = ClusterView.from(await(hasWaitedInVain.get() ? shard.answers() : shard.awaitLeader()));
             hasWaitedInVain.compareAndSet(false, !view.isLed());
-            return pass(prepare(shard.nodes(), view), receiver);
+            return pass(prepare(shard.nodes(), view, withDeletedData), receiver);
         }
     }
 
@@ -72,9 +73,9 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
         return result.get();
     }
 
-    private static BackupDownload prepare(NodeAdmin nodes, ClusterView view) {
-        Supplier<Failure> noLeader = () ->
-                Failure.unavailable(view.whyNoLeader()).alsoHinting("without a leader, stop a node and add --data DIR");
+    private static BackupDownload prepare(NodeAdmin nodes, ClusterView view, boolean withDeletedData) {
+        Supplier<Failure> noLeader = () -> Failure.unavailable(view.whyNoLeader())
+                .alsoHinting("without a leader, stop a node and add --data DIR --with-deleted-data");
         Optional<EntryId> newest = view.mostUpToDate().map(BackupPieces::lastEntry);
         Optional<ClusterView.Node> lastCopy = view.answering().stream()
                 .filter(node -> !view.isLed() && hasLostFolder(node))
@@ -86,13 +87,15 @@ record BackupPieces(BackupDownload download) implements Iterator<byte[]> {
                         nodes,
                         lastCopy.get().status().orElseThrow(),
                         lastCopy.get().address(),
-                        Timers.OF_PROCESS);
+                        Timers.OF_PROCESS,
+                        withDeletedData);
             }
             return new BackupDownload(
                     nodes,
                     view.leading().orElseThrow(noLeader),
                     view.leaderAddress().orElseThrow(noLeader),
-                    Timers.OF_PROCESS);
+                    Timers.OF_PROCESS,
+                    withDeletedData);
         } catch (RefusedException | UnavailableException refused) {
             throw Failure.of(refused).withHint("client.sh diagnose shows the versions and alarms of the nodes");
         }

@@ -330,13 +330,13 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     }
 
     @Override
-    public <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver) {
+    public <T> T downloadBackup(boolean withDeletedData, Function<Iterator<byte[]>, T> receiver) {
         if (set != null) {
             throw notForSets();
         }
         requireSameCluster();
         findShard();
-        return BackupPieces.ofCluster(this, namedGroup().isPresent(), receiver);
+        return BackupPieces.ofCluster(this, namedGroup().isPresent(), withDeletedData, receiver);
     }
 
     @Override

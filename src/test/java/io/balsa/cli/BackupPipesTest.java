@@ -181,7 +181,12 @@ final class BackupPipesTest {
 
     private Result save(Object to) {
         return client.run(
-                "backup", "save", to.toString(), "--data", top.resolve("data").toString());
+                "backup",
+                "save",
+                "--with-deleted-data",
+                to.toString(),
+                "--data",
+                top.resolve("data").toString());
     }
 
     private Result restore(String from) {

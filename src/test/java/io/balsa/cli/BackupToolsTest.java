@@ -66,8 +66,17 @@ final class BackupToolsTest {
     }
 
     @Test
+    void aStoppedNodeIsSavedOnlyWithConsentToItsDeletedData() {
+        Result refused = clientProcess.run("backup", "save", file, "--data", data);
+
+        assertThat(refused.code()).isEqualTo(7);
+        assertThat(refused.err()).contains("start the node", "--with-deleted-data");
+        assertThat(Path.of(file)).doesNotExist();
+    }
+
+    @Test
     void saveAndInspectShowTheContentsOfABackup() {
-        Result saved = clientProcess.run("backup", "save", file, "--data", data);
+        Result saved = clientProcess.run("backup", "save", "--with-deleted-data", file, "--data", data);
 
         assertThat(saved.code()).as(saved.err()).isZero();
         assertThat(saved.text()).contains("n1 of cluster demo", "2 entries, the last (2@2)", "{n1=a1, n2=a2}");
@@ -127,7 +136,12 @@ final class BackupToolsTest {
         }
         String backup = top.resolve(name + ".backup").toString();
         Result saved = clientProcess.run(
-                "backup", "save", backup, "--data", top.resolve(name).toString());
+                "backup",
+                "save",
+                "--with-deleted-data",
+                backup,
+                "--data",
+                top.resolve(name).toString());
         assertThat(saved.code()).as(saved.err()).isZero();
         return backup;
     }
@@ -140,7 +154,7 @@ final class BackupToolsTest {
             channel.bind(UnixDomainSocketAddress.of(socket));
         }
 
-        Result saved = clientProcess.run("backup", "save", socket.toString(), "--data", data);
+        Result saved = clientProcess.run("backup", "save", "--with-deleted-data", socket.toString(), "--data", data);
 
         assertThat(saved.code()).isEqualTo(2);
         assertThat(saved.err()).contains(socket + " is a folder or a device", "name a file");
@@ -152,7 +166,7 @@ final class BackupToolsTest {
 
     @Test
     void aBackupThatIsReadOnlyIsRead() throws IOException {
-        clientProcess.run("backup", "save", file, "--data", data);
+        clientProcess.run("backup", "save", "--with-deleted-data", file, "--data", data);
         Files.setPosixFilePermissions(Path.of(file), PosixFilePermissions.fromString("r--------"));
 
         assertThat(clientProcess.run("backup", "inspect", file).code()).isZero();
@@ -165,7 +179,7 @@ final class BackupToolsTest {
         Path link = Files.createSymbolicLink(top.resolve("latest"), older.getFileName());
 
         assertThat(clientProcess
-                        .run("backup", "save", link.toString(), "--data", data)
+                        .run("backup", "save", "--with-deleted-data", link.toString(), "--data", data)
                         .code())
                 .isZero();
 
@@ -173,7 +187,7 @@ final class BackupToolsTest {
         assertThat(clientProcess.run("backup", "inspect", older.toString()).code())
                 .isZero();
         Files.delete(older);
-        Result astray = clientProcess.run("backup", "save", link.toString(), "--data", data);
+        Result astray = clientProcess.run("backup", "save", "--with-deleted-data", link.toString(), "--data", data);
         assertThat(astray.code()).isEqualTo(2);
         assertThat(astray.err()).contains("leads to nothing");
     }
@@ -182,7 +196,7 @@ final class BackupToolsTest {
     void onlyItsOwnerCanReadABackup() throws IOException {
         Files.writeString(Path.of(file), "an older one, for everybody to read");
 
-        clientProcess.run("backup", "save", file, "--data", data);
+        clientProcess.run("backup", "save", "--with-deleted-data", file, "--data", data);
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(file))))
                 .isEqualTo("rw-------");
@@ -190,7 +204,7 @@ final class BackupToolsTest {
 
     @Test
     void restoreFollowsALinkToTheFolder() throws IOException {
-        clientProcess.run("backup", "save", file, "--data", data);
+        clientProcess.run("backup", "save", "--with-deleted-data", file, "--data", data);
         Path large = Files.createDirectories(top.resolve("large disk/main"));
         Path link = Files.createSymbolicLink(
                 Files.createDirectories(top.resolve("data-2/n1")).resolve("main"), large);
@@ -204,7 +218,7 @@ final class BackupToolsTest {
 
     @Test
     void aDamagedBackupIsCodeFiveAndAMissingOneCodeTwo() throws IOException {
-        clientProcess.run("backup", "save", file, "--data", data);
+        clientProcess.run("backup", "save", "--with-deleted-data", file, "--data", data);
         byte[] bytes = Files.readAllBytes(Path.of(file));
         bytes[bytes.length / 2] ^= 1;
         Files.write(Path.of(file), bytes);
@@ -218,7 +232,7 @@ final class BackupToolsTest {
 
     @Test
     void restoreMakesTheFolderOfANodeOfANewCluster() {
-        clientProcess.run("backup", "save", file, "--data", data);
+        clientProcess.run("backup", "save", "--with-deleted-data", file, "--data", data);
 
         Result restored = restore("new", "data-2", "--peers", "n1=10.0.0.1:7051");
 
@@ -235,7 +249,7 @@ final class BackupToolsTest {
 
     @Test
     void restoreKeepsTheMembersOfTheBackupUnlessOthersAreNamed() {
-        clientProcess.run("backup", "save", file, "--data", data);
+        clientProcess.run("backup", "save", "--with-deleted-data", file, "--data", data);
 
         assertThat(restore("new", "data-2/n1/main").text()).contains("voters [n1, n2]");
         assertThat(restore("demo", "data-3").code()).as("the same cluster").isEqualTo(7);

@@ -172,7 +172,7 @@ final class StoreToolsTest {
     }
 
     private Result save() {
-        return client.run("backup", "save", backup().toString(), "--data", folder.toString());
+        return client.run("backup", "save", "--with-deleted-data", backup().toString(), "--data", folder.toString());
     }
 
     private Path backup() {

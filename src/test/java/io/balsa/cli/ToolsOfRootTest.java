@@ -64,7 +64,7 @@ final class ToolsOfRootTest {
     @Test
     void restoreCreatesFoldersForTheOwnerOfTheirPlace() throws IOException {
         Path backup = data.resolve("backup");
-        run("backup", "save", backup.toString(), "--data", data.toString());
+        run("backup", "save", "--with-deleted-data", backup.toString(), "--data", data.toString());
         assertThat(Files.getAttribute(backup, "unix:uid")).as("the backup").isEqualTo(0);
         Path parent = giveToService(Files.createDirectory(top.resolve("parent")));
         Path empty = giveToService(Files.createDirectories(top.resolve("of-root/n1/main")));

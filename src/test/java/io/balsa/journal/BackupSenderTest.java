@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.balsa.kv.KeyValueMachine;
+import io.balsa.machine.HostedMachine;
+import io.balsa.machine.session.Sessions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.History;
@@ -16,19 +19,25 @@ import io.balsa.protocol.LogRead;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.BackupPiece;
+import io.balsa.protocol.reply.ClientReply;
 import io.balsa.role.IdleDrivenTime;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.AppliedFile;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.ReplicaFiles;
+import io.balsa.storage.SnapshotFile;
+import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.SnapshotStoreTest;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.Backup;
+import io.balsa.storage.offline.ForcedConfiguration;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -36,10 +45,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Downloads of backups from a server that goes on writing, taking snapshots and dropping its log. */
 final class BackupSenderTest {
     private static final int FRAME_BYTES = 200 << 10;
+    private static final byte[] STATE = new byte[300_000];
     private static final ActorTestKit KIT = ActorTestKit.create(
             ConfigFactory.parseString("pekko.remote.artery.advanced.maximum-large-frame-size = " + FRAME_BYTES)
                     .withFallback(IdleDrivenTime.config()));
@@ -51,7 +63,7 @@ final class BackupSenderTest {
     private final SimDisk shelf = new SimDisk();
     private final Backup backup = new Backup(shelf, "backup");
     private final TestProbe<AdminReply> operator = KIT.createTestProbe();
-    private final ActorRef<LogRead> reader = KIT.spawn(LogReader.create(storage));
+    private final ActorRef<LogRead> reader = KIT.spawn(LogReader.create(storage, Sessions::copyWithoutReplies));
 
     @BeforeEach
     void aSnapshotAndALog() throws IOException {
@@ -196,6 +208,103 @@ final class BackupSenderTest {
         assertThat(backup.read(block -> {}).entries()).isEqualTo(60);
     }
 
+    @Test
+    void aBackupOfTheLiveDataIsTheNextCleanSnapshotWithoutTheLog() throws IOException {
+        BackupPiece first = beginLive(60);
+        assertThat(first.bytes()).isEmpty();
+        snapshot(70);
+        reader.tell(new LogRead.BackupSnapshotSaved(new EntryId(70, 1), 59));
+        assertThat(askAndWait(1).bytes())
+                .as("the snapshot may have what entry 60 has deleted")
+                .isEmpty();
+
+        snapshot(80);
+        reader.tell(new LogRead.ContinueBackup(request(1, 2)));
+        reader.tell(new LogRead.BackupSnapshotSaved(new EntryId(80, 1), 60));
+        BackupPiece held = operator.expectMessageClass(BackupPiece.class);
+        Backup.Summary summary = backup.save(rest(held, 3).iterator());
+
+        assertThat(summary.head().base()).isEqualTo(summary.head().last()).isEqualTo(new EntryId(80, 1));
+        assertThat(summary.entries()).isZero();
+    }
+
+    @Test
+    void aBackupOfTheLiveDataHasTheSessionsWithoutTheirReplies() throws IOException {
+        Sessions sessions = new Sessions(HostedMachine.of(new KeyValueMachine()));
+        sessions.open(5, new Payload.OpenSession(5, 8, 10, 60_000, 1 << 20));
+        sessions.begin(6, 0);
+        byte[] reply =
+                sessions.apply(new Payload.Command(5, 1, 1, new byte[] {-1})).reply();
+        storage.snapshots().write(SnapshotStoreTest.snapshot(80, 1), sessions.freeze(), out -> out.write(STATE));
+        SnapshotFile original = storage.snapshots().publish(new EntryId(80, 1), 1);
+
+        backup.save(live(80).iterator());
+
+        SimDisk folder = new SimDisk();
+        StorageOptions options = new StorageOptions("new", "main", NodeId.of("n1"), true, 4096, 0, () -> 1);
+        ForcedConfiguration.restore(backup, folder, options, original.snapshot().members());
+        SnapshotStore restored = new SnapshotStore(folder, "new", "main");
+        assertThat(restored.list().get(0).sessions()).isLessThan(original.sessions() - reply.length);
+        restored.restore(
+                new EntryId(80, 1), in -> sessions.read(new DataInputStream(in)), in -> assertThat(in.readAllBytes())
+                        .isEqualTo(STATE));
+        assertThat(sessions.apply(new Payload.Command(5, 1, 1, new byte[] {-1})).status())
+                .isEqualTo(ClientReply.Status.SETTLED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 16, 1000})
+    void damageGetsNoNewChecksum(int offset) {
+        SnapshotFile file = storage.snapshots().list().get(0);
+        disk.flip(file.name(), file.head() + offset, 64);
+        beginLive(40);
+        reader.tell(new LogRead.BackupSnapshotSaved(new EntryId(40, 1), 40));
+
+        BackupPiece piece = ask(1, 1);
+        for (long next = 2; piece.refusal().isEmpty() && !piece.last(); next++) {
+            piece = ask(1, next);
+        }
+
+        assertThat(piece.refusal().orElseThrow()).contains("damaged");
+    }
+
+    @Test
+    void withoutItsSnapshotABackupIsRefusedAndNamesTheWayOut() {
+        beginLive(60);
+        reader.tell(new LogRead.BackupSnapshotFailed("its disk is full"));
+
+        assertThat(ask(1, 1).refusal().orElseThrow()).contains("its disk is full", "--with-deleted-data");
+    }
+
+    @Test
+    void anOlderSnapshotDoesNotStandInForTheCleanOne() {
+        beginLive(60);
+        reader.tell(new LogRead.BackupSnapshotSaved(new EntryId(60, 1), 60));
+
+        assertThat(ask(1, 1).refusal().orElseThrow()).contains("replaced or damaged");
+    }
+
+    private BackupPiece beginLive(long commitIndex) {
+        GetBackup request = new GetBackup(new Target("demo", "main"), 1, operator.getRef(), 1, 0);
+        reader.tell(new LogRead.BeginBackup(request, 1, new EntryId(commitIndex, 1)));
+        return operator.expectMessageClass(BackupPiece.class);
+    }
+
+    private List<byte[]> live(long index) {
+        BackupPiece first = beginLive(index);
+        reader.tell(new LogRead.BackupSnapshotSaved(new EntryId(index, 1), index));
+        return rest(first);
+    }
+
+    /** The refusal of another download shows that the reader has started the timer. */
+    private BackupPiece askAndWait(long piece) {
+        reader.tell(new LogRead.ContinueBackup(request(1, piece)));
+        assertThat(ask(99, 1).refusal()).isPresent();
+        TIME.timePasses(BackupSender.LONGEST_HOLD);
+        return operator.expectMessageClass(BackupPiece.class);
+    }
+
+    /** Begins a backup with deleted data. */
     private BackupPiece begin(long id, long commitIndex) {
         reader.tell(new LogRead.BeginBackup(request(id, 0), 1, new EntryId(commitIndex, 1)));
         return operator.expectMessageClass(BackupPiece.class);
@@ -207,14 +316,18 @@ final class BackupSenderTest {
     }
 
     private GetBackup request(long id, long piece) {
-        return new GetBackup(new Target("demo", "main"), 1, operator.getRef(), id, piece);
+        return new GetBackup(new Target("demo", "main"), 1, operator.getRef(), id, piece, Optional.of(true));
     }
 
     /** Returns all pieces of download 1. */
     private List<byte[]> rest(BackupPiece first) {
+        return rest(first, 1);
+    }
+
+    private List<byte[]> rest(BackupPiece first, long next) {
         List<byte[]> pieces = new ArrayList<>(List.of(first.bytes()));
         for (BackupPiece piece = first; !piece.last(); pieces.add(piece.bytes())) {
-            piece = ask(1, pieces.size());
+            piece = ask(1, next + pieces.size() - 1);
             assertThat(piece.refusal()).isEmpty();
             assertThat(piece.bytes()).isNotEmpty();
         }
@@ -231,7 +344,8 @@ final class BackupSenderTest {
 
     /** Takes a snapshot of two pieces, and drops the older snapshot and the log before it. */
     private void snapshot(long index) throws IOException {
-        storage.snapshots().write(SnapshotStoreTest.snapshot(index, 1), out -> {}, out -> out.write(new byte[300_000]));
+        Sessions none = new Sessions(HostedMachine.of(new KeyValueMachine()));
+        storage.snapshots().write(SnapshotStoreTest.snapshot(index, 1), none.freeze(), out -> out.write(STATE));
         storage.snapshots().publish(new EntryId(index, 1), 1);
         storage.log().compact(index, 0);
     }

@@ -2,6 +2,7 @@ package io.balsa.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.machine.session.Sessions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -45,7 +46,7 @@ final class LogReaderTest {
         SegmentedLog log = storage.log();
         log.append(log.epoch(), List.of(entries(1, 20)));
         log.sync();
-        reader = KIT.spawn(LogReader.create(storage));
+        reader = KIT.spawn(LogReader.create(storage, Sessions::copyWithoutReplies));
     }
 
     @AfterAll
@@ -90,7 +91,7 @@ final class LogReaderTest {
     @Test
     void damageThatTheStartHasLeftUnreadIsReportedInsteadOfEntries() throws IOException {
         SimDisk covered = new SimDisk();
-        ActorRef<LogRead> late = KIT.spawn(LogReader.create(withUnreadDamage(covered)));
+        ActorRef<LogRead> late = KIT.spawn(LogReader.create(withUnreadDamage(covered), Sessions::copyWithoutReplies));
         TestProbe<Local.Fetched> raft = KIT.createTestProbe();
         TestProbe<LogRead.Found> subscriber = KIT.createTestProbe();
 
@@ -104,7 +105,7 @@ final class LogReaderTest {
     @Test
     void anOperatorsPageBeginsAfterDamageThatTheStartHasLeftUnread() throws IOException {
         SimDisk covered = new SimDisk();
-        ActorRef<LogRead> late = KIT.spawn(LogReader.create(withUnreadDamage(covered)));
+        ActorRef<LogRead> late = KIT.spawn(LogReader.create(withUnreadDamage(covered), Sessions::copyWithoutReplies));
         TestProbe<AdminReply> operator = KIT.createTestProbe();
         AdminRequest.GetLog request = new AdminRequest.GetLog(
                 new Target("demo", "main"), 1, operator.getRef(), firstOfSegment(covered, 1), 990);

@@ -15,6 +15,7 @@ import io.balsa.machine.context.ApplierParts;
 import io.balsa.machine.context.DiskParts;
 import io.balsa.machine.context.SnapshotParts;
 import io.balsa.machine.context.UnansweredQueries;
+import io.balsa.machine.session.Sessions;
 import io.balsa.machine.snapshot.SnapshotWriter;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -65,7 +66,7 @@ final class RestoredStore {
         applier = kit.spawn(Applier.create(new ApplierParts(
                 "main",
                 HostedMachine.of(machines),
-                kit.spawn(LogReader.create(storage)),
+                kit.spawn(LogReader.create(storage, Sessions::copyWithoutReplies)),
                 raft.getRef(),
                 new AppliedIndex(),
                 new UnansweredQueries(1, 1),

@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
+import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A backup begins like a linearizable read, but needs no state machine. */
+/** A backup begins like a linearizable read. One with deleted data needs no state machine. */
 final class BackupIndexTest {
     private final ServerHarness server = new ServerHarness(3);
     private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
+    private Optional<Boolean> withDeletedData = Optional.of(true);
 
     @AfterEach
     void close() {
@@ -46,6 +49,53 @@ final class BackupIndexTest {
         assertThat(answer().bytes()).isNotEmpty();
     }
 
+    @Test
+    void theLeaderTakesASnapshotForABackupOfTheLiveData() {
+        beginLive();
+
+        AdminReply.BackupPiece piece = answer();
+        for (long next = 1; !piece.last(); next++) {
+            ask(next);
+            piece = answer();
+            assertThat(piece.refusal()).isEmpty();
+        }
+
+        server.tell(new AdminRequest.ListSnapshots(new Target("test", "main"), 2, operator.getRef()));
+        assertThat(operator.expectMessageClass(AdminReply.Snapshots.class).snapshots())
+                .extracting(snapshot -> snapshot.last().index())
+                .containsExactly(2L);
+    }
+
+    @Test
+    void aLeaderWithAFullDiskSendsOnlyABackupWithDeletedData() {
+        server.lead();
+        server.awaitDurable();
+        acknowledge(0);
+        server.tell(new Local.StoreFull(true));
+        withDeletedData = Optional.empty();
+        ask(0);
+        acknowledge(Long.MAX_VALUE);
+        assertThat(answer().bytes()).isEmpty();
+
+        ask(1);
+        assertThat(answer().refusal().orElseThrow()).contains("its disk is full", "--with-deleted-data");
+
+        withDeletedData = Optional.of(true);
+        ask(0);
+        acknowledge(Long.MAX_VALUE);
+        assertThat(answer().bytes()).isNotEmpty();
+    }
+
+    private void beginLive() {
+        withDeletedData = Optional.empty();
+        server.lead();
+        server.awaitDurable();
+        acknowledge(0);
+        server.awaitApplied(2);
+        ask(0);
+        acknowledge(Long.MAX_VALUE);
+    }
+
     private void acknowledge(long round) {
         long term = server.term();
         server.tell(new AppendEntries.Response(
@@ -53,7 +103,8 @@ final class BackupIndexTest {
     }
 
     private void ask(long piece) {
-        server.tell(new AdminRequest.GetBackup(new Target("test", "main"), 1, operator.getRef(), 7, piece));
+        server.tell(new AdminRequest.GetBackup(
+                new Target("test", "main"), 1, operator.getRef(), 7, piece, withDeletedData));
     }
 
     private AdminReply.BackupPiece answer() {

@@ -474,7 +474,7 @@ public sealed interface AdminReply {
     /**
      * A piece of a backup. The pieces in their order are the file.
      *
-     * @param bytes may be empty while the server waits for its disk
+     * @param bytes may be empty while the server waits for its snapshot or its disk
      * @param last whether the file ends with this piece
      * @param refusal why the download has ended without its last piece, with the next step, for people to read
      */

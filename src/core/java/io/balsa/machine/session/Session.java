@@ -210,6 +210,18 @@ final class Session {
         return session;
     }
 
+    /** Copies a session that {@link #write} has written, as after {@link #settleAll}. The bytes may be damaged. */
+    static void copyWithoutReplies(DataInput in, DataOutput out) throws IOException {
+        Session session = new Session(in.readInt(), in.readLong(), in.readLong());
+        session.floor = in.readLong();
+        for (int left = in.readInt(); left > 0; left--) {
+            session.floor = in.readLong() + 1;
+            in.readLong();
+            in.skipBytes(in.readInt());
+        }
+        session.write(out);
+    }
+
     private static byte[] readReply(DataInput in) throws IOException {
         int length = in.readInt();
         if (length < 0) {

@@ -255,6 +255,29 @@ public final class Sessions {
         }
     }
 
+    /**
+     * Copies a table that {@link #write} has written, with all replies settled. A backup has no use for them, because a
+     * restore ends all sessions, and they may quote what has been deleted.
+     */
+    public static void copyWithoutReplies(DataInput in, DataOutput out) throws IOException {
+        out.writeLong(in.readLong());
+        out.writeLong(in.readLong());
+        int count = in.readInt();
+        if (count == StateGauges.Readings.MARK) {
+            StateGauges.Readings.read(in).write(out);
+            count = in.readInt();
+        }
+        if (count < 0) {
+            out.writeInt(count);
+            count = in.readInt();
+        }
+        out.writeInt(count);
+        for (int left = count; left > 0; left--) {
+            out.writeLong(in.readLong());
+            Session.copyWithoutReplies(in, out);
+        }
+    }
+
     private CommandResult applyOnce(Payload.Command command) {
         long sequence = command.sequence();
         if (recent.isSettled(sequence)) {

@@ -61,10 +61,11 @@ public final class AdminAnswers {
     }
 
     /** Sends the next piece of a backup that this server began as leader. Only a leader begins a new backup. */
-    public void onGetBackup(AdminRequest.GetBackup request) {
+    public void onGetBackup(AdminRequest.GetBackup request, boolean hasLeader) {
         if (request.piece() == 0) {
             new BackupAwaitingIndex(node, request).refuse();
         } else {
+            node.backupSnapshots().check(hasLeader);
             node.workers().reader().tell(new LogRead.ContinueBackup(request));
         }
     }

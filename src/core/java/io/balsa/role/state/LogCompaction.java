@@ -64,7 +64,8 @@ public final class LogCompaction {
     }
 
     /**
-     * Takes a snapshot, unless one is in progress or nothing is new.
+     * Takes a snapshot, unless one is in progress or nothing is new. It costs no follower or subscriber an entry,
+     * because the log keeps as much as it could have had without this snapshot.
      *
      * @param then gets the reason if the snapshot has failed
      */
@@ -98,9 +99,14 @@ public final class LogCompaction {
     /** A snapshot of this server's own state is valid and durable. */
     public void onSnapshotSaved(Local.SnapshotSaved saved) {
         workers.applier().tell(new Applier.SnapshotEnded(OptionalLong.of(saved.bytes())));
-        becameDurable(saved.snapshot());
+        boolean isEarly = !listeners.isEmpty() && waiting.isEmpty();
+        becameDurable(saved.snapshot(), isEarly ? mostBytesBeforeSnapshot() : limits.retainBytes());
         answerAll(Optional.empty());
         node.recorder().snapshotTaken(saved.snapshot().last(), saved.bytes());
+    }
+
+    private long mostBytesBeforeSnapshot() {
+        return limits.retainBytes() + Math.min(limits.maxLogBytes(), Long.MAX_VALUE - limits.retainBytes());
     }
 
     /** A snapshot of this server's own state could not be written. */
@@ -130,22 +136,26 @@ public final class LogCompaction {
             node.applyNewestConfiguration();
             node.replica().onInstalled(snapshot.last().index());
         }
-        becameDurable(snapshot);
+        becameDurable(snapshot, limits.retainBytes());
     }
 
-    private void becameDurable(Snapshot snapshot) {
+    private void becameDurable(Snapshot snapshot, long keepBytes) {
         if (snapshot.last().index() > last().index()) {
             newest = Optional.of(snapshot);
         }
-        compact();
+        compact(keepBytes);
     }
 
     /** Drops the entries that the newest snapshot covers, except those that the replica wants kept. */
     public void compact() {
+        compact(limits.retainBytes());
+    }
+
+    private void compact(long keepBytes) {
         long covered = last().index() - limits.retainEntries();
         if (covered >= node.log().firstIndex()) {
             Invariant.check(covered <= last().index(), "%s would be dropped, the snapshot ends at %s", covered, last());
-            workers.journal().tell(compaction(covered));
+            workers.journal().tell(compaction(covered, keepBytes));
         }
     }
 
@@ -158,11 +168,11 @@ public final class LogCompaction {
         workers.journal().tell(new Journal.Compact(last().index(), 0));
     }
 
-    private Journal.Compact compaction(long covered) {
+    private Journal.Compact compaction(long covered, long keepBytes) {
         return node.replica()
                 .retention()
-                .map(kept -> new Journal.Compact(covered, limits.retainBytes(), kept.fromIndex(), kept.maxBytes()))
-                .orElseGet(() -> new Journal.Compact(covered, limits.retainBytes()));
+                .map(kept -> new Journal.Compact(covered, keepBytes, kept.fromIndex(), kept.maxBytes()))
+                .orElseGet(() -> new Journal.Compact(covered, keepBytes));
     }
 
     private void answerAll(Optional<String> refusal) {

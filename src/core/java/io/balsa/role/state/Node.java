@@ -59,6 +59,7 @@ public final class Node {
     private final Recorder recorder;
     private final StateAge stateAge = new StateAge();
     private final CompletedAdminRequests completedAdminRequests = new CompletedAdminRequests();
+    private final BackupSnapshots backupSnapshots = new BackupSnapshots(this);
     private Replica replica;
     private VoterLease voterLease;
     private boolean joined;
@@ -141,6 +142,10 @@ public final class Node {
 
     public LogCompaction logCompaction() {
         return logCompaction;
+    }
+
+    public BackupSnapshots backupSnapshots() {
+        return backupSnapshots;
     }
 
     public OwnHistory history() {

@@ -3,6 +3,7 @@ package io.balsa.storage.offline;
 import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.storage.OpenSnapshot;
+import io.balsa.storage.RewrittenSnapshot;
 import io.balsa.storage.SegmentedLog;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.Optional;
 public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
     private final BackupHead head;
     private final Optional<OpenSnapshot> snapshot;
+    private final Optional<RewrittenSnapshot> rewritten;
     private final SegmentedLog log;
     private final int pieceBytes;
 
@@ -30,11 +32,19 @@ public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
 
     /**
      * @param snapshot ends at the base of the head; {@link #close} closes it
+     * @param sessions changes the sessions of the snapshot; empty to leave them as they are
      * @param pieceBytes size of a record's content; a single entry may be larger
      */
-    public BackupStream(BackupHead head, Optional<OpenSnapshot> snapshot, SegmentedLog log, int pieceBytes) {
+    public BackupStream(
+            BackupHead head,
+            Optional<OpenSnapshot> snapshot,
+            Optional<RewrittenSnapshot.SessionFilter> sessions,
+            SegmentedLog log,
+            int pieceBytes) {
         this.head = head;
         this.snapshot = snapshot;
+        this.rewritten =
+                snapshot.flatMap(open -> sessions.map(filter -> new RewrittenSnapshot(open, filter, pieceBytes)));
         this.log = log;
         this.pieceBytes = pieceBytes;
         this.nextIndex = head.base().index() + 1;
@@ -71,7 +81,9 @@ public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
             beginning.get(piece);
             return piece;
         } else if (snapshot.filter(OpenSnapshot::hasNext).isPresent()) {
-            return encode(Backup.SNAPSHOT, snapshot.get().next(pieceBytes));
+            return encode(
+                    Backup.SNAPSHOT, rewritten.map(RewrittenSnapshot::next).orElseGet(() -> snapshot.get()
+                            .next(pieceBytes)));
         } else if (nextIndex <= lastIndex()) {
             return entries();
         }

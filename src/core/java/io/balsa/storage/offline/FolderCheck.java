@@ -300,7 +300,8 @@ public final class FolderCheck implements AutoCloseable {
                 last(),
                 storage.replayFiles(),
                 history().bindingId());
-        return new BackupStream(head, storage.snapshots().openNewest(base.index()), storage.log(), PAGE_BYTES);
+        return new BackupStream(
+                head, storage.snapshots().openNewest(base.index()), Optional.empty(), storage.log(), PAGE_BYTES);
     }
 
     private Entries block(long from, long to) {

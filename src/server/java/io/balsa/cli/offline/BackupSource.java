@@ -10,7 +10,7 @@ import java.util.function.Function;
 public interface BackupSource {
     /** Downloads a backup, and returns what the receiver makes of its pieces.
      * @throws HasShards when one file would not have the whole cluster, and the command line names no group */
-    <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver);
+    <T> T downloadBackup(boolean withDeletedData, Function<Iterator<byte[]>, T> receiver);
 
     /** Does the same for one group of a cluster with shards. */
     interface OfGroups {

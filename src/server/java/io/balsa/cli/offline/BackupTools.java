@@ -37,7 +37,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs {@code backup save}, {@code inspect} and {@code restore}. A backup is the log of a node in one file. */
+/** The verbs {@code backup save}, {@code inspect} and {@code restore}. A backup is the state of a group in one file. */
 @Command(
         name = "backup",
         description = "Backs up a running cluster or a stopped node to one file, or restores a backup.",
@@ -56,11 +56,12 @@ public final class BackupTools {
     @Command(
             name = "save",
             description = {
-                "Writes a snapshot and the log after it to one file, with checksums. The file gets its"
-                        + " final name only after it is synced and verified.",
-                "Without --data, it downloads them from the leader while clients keep writing; the file"
-                        + " contains every write that was acknowledged before the backup began. With --data, it reads"
-                        + " the folder of a stopped node without changing it, and omits a torn tail."
+                "Writes the live data to one file, with checksums. The file gets its final name only after it is"
+                        + " synced and verified.",
+                "It downloads a new snapshot from the leader while clients keep writing; the file contains every"
+                        + " write that was acknowledged before the backup began, and nothing that was deleted by"
+                        + " then. With --data, it reads the folder of a stopped node without changing it, and omits"
+                        + " a torn tail."
             })
     @Covers(Scope.CLUSTER)
     public static final class Save extends OfflineVerb {
@@ -72,13 +73,21 @@ public final class BackupTools {
         @ArgGroup(exclusive = false)
         private DataOption data;
 
+        @Option(
+                names = "--with-deleted-data",
+                description = "Saves the snapshot and the log that the node has, including deleted keys and values."
+                        + " Needed with --data, and when the leader cannot take a snapshot.")
+        private boolean withDeletedData;
+
         @Override
         void run(Console console) {
             BackupFile to = BackupFile.toWrite(file);
             BackupSource cluster = (BackupSource) console;
             try {
                 Backup.Summary summary = BackupOutput.save(
-                        data == null ? checked(cluster::downloadBackup) : writer -> copy(console, writer),
+                        data == null
+                                ? checked(writer -> cluster.downloadBackup(withDeletedData, writer))
+                                : writer -> copy(console, writer),
                         to,
                         console.output());
                 remarkOnShards(summary, console);
@@ -116,7 +125,19 @@ public final class BackupTools {
         private Backup.Summary copy(Console console, Function<Iterator<byte[]>, Backup.Summary> writer) {
             try (FolderCheck source = FolderCheck.of(data.disk(console));
                     BackupStream pieces = source.backup()) {
+                requireConsent();
                 return writer.apply(pieces);
+            }
+        }
+
+        /** Only the state machines of a running node can tell which part of a log is live. */
+        private void requireConsent() {
+            if (!withDeletedData) {
+                throw new Failure(
+                        ClientExitCode.UNSAFE,
+                        "the files of a stopped node may contain deleted keys and values, and so would this backup",
+                        "start the node and leave out --data for a backup of the live data, or add"
+                                + " --with-deleted-data");
             }
         }
     }

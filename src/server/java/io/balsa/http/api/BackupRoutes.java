@@ -29,24 +29,31 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The route for a backup of the running cluster. The response begins when the leader has sent the first piece. After a
+ * The route for a backup of the running cluster. The response begins when the leader has sent the first bytes. After a
  * later failure the connection is closed without the last chunk, so that the client sees an incomplete response.
  */
 @InternalApi
 public record BackupRoutes(Gateway gateway) {
+    private static final String WITH_DELETED_DATA = "withDeletedData";
+
     public List<Route> routes() {
-        return List.of(Route.get(Scope.CLUSTER, "/api/v1/backup", this::backup).forAdministrators());
+        return List.of(Route.get(Scope.CLUSTER, "/api/v1/backup", this::backup)
+                .withParameters(WITH_DELETED_DATA)
+                .forAdministrators());
     }
 
     private CompletionStage<HttpResponse> backup(RoutedRequest routed) {
+        boolean withDeletedData = routed.flag(WITH_DELETED_DATA);
         return gateway.view()
                 .thenCompose(view -> gateway.ask(nodes -> {
                     requireWhole(routed, view);
-                    BackupDownload download = prepare(nodes, view);
+                    BackupDownload download = prepare(nodes, view, withDeletedData);
                     if (routed.request().method().equals(HttpMethods.HEAD)) {
                         return CompletableFuture.completedFuture(response(Source.empty()));
                     }
-                    return download.next().thenApply(first -> begin(routed, download, first));
+                    CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+                    awaitFirstBytes(routed, download, response);
+                    return response;
                 }));
     }
 
@@ -61,21 +68,34 @@ public record BackupRoutes(Gateway gateway) {
     }
 
     /** Once the response has begun, the first write to a closed connection ends it, and Pekko logs no error. */
-    private static HttpResponse begin(RoutedRequest routed, BackupDownload download, byte[] first) {
-        if (ConnectionStage.readerGone(routed.request()).toCompletableFuture().isDone()) {
-            download.release();
-            throw HttpProblem.unavailable("the client has closed its side of the connection");
-        }
-        return response(pieces(download, first));
+    private static void awaitFirstBytes(
+            RoutedRequest routed, BackupDownload download, CompletableFuture<HttpResponse> response) {
+        download.next().whenComplete((first, failure) -> {
+            if (failure != null
+                    || ConnectionStage.readerGone(routed.request())
+                            .toCompletableFuture()
+                            .isDone()) {
+                download.release();
+                response.completeExceptionally(
+                        failure != null
+                                ? failure
+                                : HttpProblem.unavailable("the client has closed its side of the connection"));
+            } else if (first.length == 0) {
+                awaitFirstBytes(routed, download, response);
+            } else {
+                response.complete(response(pieces(download, first)));
+            }
+        });
     }
 
-    private static BackupDownload prepare(NodeAdmin nodes, ClusterView view) {
+    private static BackupDownload prepare(NodeAdmin nodes, ClusterView view, boolean withDeletedData) {
         try {
             return new BackupDownload(
                     nodes,
                     view.leading().orElseThrow(ClusterRoutes.noLeader(view)),
                     view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)),
-                    Timers.OF_PROCESS);
+                    Timers.OF_PROCESS,
+                    withDeletedData);
         } catch (RefusedException tooOld) {
             throw HttpProblem.of(ProblemType.UNSUPPORTED, tooOld.getMessage());
         }

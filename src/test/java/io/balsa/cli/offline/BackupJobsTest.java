@@ -51,7 +51,7 @@ final class BackupJobsTest {
     private record Job(Output output, List<Supplier<byte[]>> pieces) implements Console, BackupSource {
 
         @Override
-        public <T> T downloadBackup(Function<Iterator<byte[]>, T> receiver) {
+        public <T> T downloadBackup(boolean withDeletedData, Function<Iterator<byte[]>, T> receiver) {
             return receiver.apply(pieces.stream().map(Supplier::get).iterator());
         }
 

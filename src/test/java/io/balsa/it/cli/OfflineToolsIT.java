@@ -53,7 +53,9 @@ final class OfflineToolsIT {
         assertThat(text(tool("log", "dump", "--data", data))).contains("put greeting hello");
         assertThat(text(tool("log", "repair", "--data", data))).startsWith("nothing to repair");
         String file = folder.resolve("node-1.backup").toString();
-        assertThat(tool("backup", "save", file, "--data", data).code()).isZero();
+        assertThat(tool("backup", "save", "--with-deleted-data", file, "--data", data)
+                        .code())
+                .isZero();
 
         String conf = conf("http");
         assertThat(tool("--config", conf, "recover", "--data", data).code()).isEqualTo(7);

@@ -106,8 +106,8 @@ final class TunnelIT {
                 Plain.TAKE_SNAPSHOT,
                 Plain.VERIFY,
                 Plain.REFILL,
-                new AdminQuestion.Backup(1, 0),
-                new AdminQuestion.Backup(1, 1),
+                new AdminQuestion.Backup(1, 0, false),
+                new AdminQuestion.Backup(1, 1, false),
                 new AdminQuestion.Skip(1),
                 new AdminQuestion.Transfer(Optional.empty()),
                 new AdminQuestion.ChangeMembers(Members.removing("node-1")));

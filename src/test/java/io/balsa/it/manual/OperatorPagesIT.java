@@ -40,7 +40,7 @@ final class OperatorPagesIT {
             "lease":3392796885021878793}],"count":3}
             """;
 
-    private static final Pattern LAST_ENTRY = Pattern.compile("(?<=bytes, the last |up to )\\(\\d+@\\d+\\)");
+    private static final Pattern LAST_ENTRY = Pattern.compile("(?<=bytes, the last |snapshot, up to )\\(\\d+@\\d+\\)");
     private static final Pattern HISTORY = Pattern.compile("\\p{XDigit}{16}(?= \\(founded\\)[;\\n])");
 
     @TempDir

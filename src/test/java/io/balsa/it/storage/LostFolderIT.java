@@ -51,14 +51,11 @@ final class LostFolderIT {
             awaitAlarm(node);
         }
         assertThat(nodes.verb("diagnose").text()).contains("folder-lost", "backup save");
-        done("backup", "save", folder.resolve("with-leader").toString());
+        Shell.Result refused = nodes.verb("--timeout", "5s", "backup", "save", folder + "/live");
+        assertThat(refused.err()).contains("folder is lost", "--with-deleted-data");
+        done("backup", "save", "--with-deleted-data", folder + "/with-leader");
         nodes.crash(second);
-        done(
-                "--timeout",
-                "5s",
-                "backup",
-                "save",
-                folder.resolve("without-leader").toString());
+        done("--timeout", "5s", "backup", "save", "--with-deleted-data", folder + "/without-leader");
         assertThat(folder.resolve("old")).isEmptyDirectory();
         assertRestored("with-leader");
         assertRestored("without-leader");
