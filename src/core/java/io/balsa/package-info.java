@@ -185,6 +185,7 @@
  *   the client's clock, timers and retries      client.Timers, over a threads.ClientEnvironment
  *   TLS identity: a certificate names a node    tls.CertificateIdentity reads the name,
  *                                               tls.VerifiedAddresses#verify binds it to an address
+ *   a shared secret becomes certificates        tls.SharedSecret reads it, tls.SecretAuthority derives the authority
  *   a peer's message is refused                 role.admission.PeerAdmission: other cluster, other data folder, or
  *                                               forged sender
  *   bin/node.sh runs a user's state machine     launcher.NodeMachines; show.machine.JsonClient sends it JSON

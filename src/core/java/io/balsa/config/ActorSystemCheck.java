@@ -6,6 +6,7 @@ import io.balsa.config.system.IncompatibleLibrariesException;
 import io.balsa.model.PeerAddress;
 import io.balsa.platform.PekkoVersions;
 import io.balsa.threads.QueuedLogger;
+import io.balsa.tls.TlsSettings;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class ActorSystemCheck {
         ActorSystemCheck check = new ActorSystemCheck(system);
         check.address(settings, self);
         check.tls(settings.tls());
+        check.holder(settings);
         RequiredPekkoEntries.check(check.configReader);
         CrossChecks.check(check.configReader, settings);
         check.cluster();
@@ -127,6 +129,16 @@ public final class ActorSystemCheck {
             LOG.warn(
                     "{} = tls-tcp without raft.tls.enabled: every process with a certificate can act as any node",
                     TRANSPORT);
+        }
+    }
+
+    /** The actor system has issued its certificate from the secret before any node was spawned in it. */
+    private void holder(Settings settings) {
+        String key = "raft.node-id";
+        String node = settings.nodeId().name();
+        if (TlsSettings.hasSecret(system)
+                && !(system.hasPath(key) && system.getString(key).equals(node))) {
+            configReader.addProblem(key, key + "  must be " + node + " here too, for the certificate from the secret");
         }
     }
 

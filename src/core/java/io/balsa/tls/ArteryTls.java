@@ -14,7 +14,8 @@ import scala.Option;
 /**
  * Provides TLS for Artery. It uses only version 1.3. Both sides must present a certificate, and the certificate of a
  * server must belong to the node that is expected at its address. A node accepts other nodes, and clients with the
- * certificate of an administrator. A client accepts only nodes. Pekko creates this class by its name.
+ * certificate of an administrator. A client accepts only nodes, except that all holders of a secret accept each other,
+ * as the members of a Pekko Cluster must. Pekko creates this class by its name.
  */
 @InternalApi
 public final class ArteryTls implements SSLEngineProvider {
@@ -102,7 +103,8 @@ public final class ArteryTls implements SSLEngineProvider {
                     + peer.get().expiry());
         }
         boolean client = owner.kind() == CertificateIdentity.Kind.ADMIN;
-        boolean served = client && credentials.identity().kind() == CertificateIdentity.Kind.NODE;
+        boolean hasSecret = TlsSettings.hasSecret(system.settings().config());
+        boolean served = client && (hasSecret || credentials.identity().kind() == CertificateIdentity.Kind.NODE);
         return served || owner.kind() == CertificateIdentity.Kind.NODE
                 ? Optional.empty()
                 : Optional.of("refused the certificate of " + owner + ", which is valid only for HTTP");

@@ -11,10 +11,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -75,6 +78,25 @@ public final class TlsProbe {
         return verdict == Verdict.TLS && isHttps(server) ? Verdict.HTTP : verdict;
     }
 
+    /** Returns why a client with the secret in these files refuses the certificate of a server that uses TLS. */
+    public Optional<String> otherSecret(PeerAddress server, TlsFiles files) {
+        try (Socket connection = connect(server);
+                SSLSocket secure = secure(connection, server)) {
+            X509Certificate[] chain = {(X509Certificate) secure.getSession().getPeerCertificates()[0]};
+            SharedSecret.read(files).trust().checkServerTrusted(chain, "UNKNOWN");
+            return Optional.empty();
+        } catch (CertificateException refusal) {
+            return Optional.of(refusal.getMessage());
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static SSLSocket secure(Socket connection, PeerAddress server) throws IOException {
+        return (SSLSocket)
+                acceptingAll().getSocketFactory().createSocket(connection, server.bareHost(), server.port(), true);
+    }
+
     private Verdict startHandshake(PeerAddress server) {
         try (Socket connection = connect(server)) {
             return startHandshake(connection);
@@ -109,9 +131,7 @@ public final class TlsProbe {
 
     private boolean isHttps(PeerAddress server) {
         try (Socket connection = connect(server);
-                Socket secure = acceptingAll()
-                        .getSocketFactory()
-                        .createSocket(connection, server.bareHost(), server.port(), true)) {
+                Socket secure = secure(connection, server)) {
             secure.getOutputStream().write("HEAD / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             return isHttp(secure.getInputStream().readNBytes(HTTP.length()));
         } catch (IOException another) {

@@ -31,6 +31,7 @@ import io.balsa.show.diagnosis.PortCheck;
 import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
+import io.balsa.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -256,14 +257,14 @@ public final class RemoteCluster implements Cluster {
                         + ":" + HttpSettings.nodePort(server.port()));
             case TLS ->
                 tls
-                        ? unreachableClient(server)
+                        ? otherSecret(server).or(() -> unreachableClient(server))
                         : Optional.of(server.hostAndPort()
-                                + " speaks TLS and this client does not: set raft.tls.enabled = on "
-                                + "and its files in the configuration that --config names");
+                                + " speaks TLS and this client does not: give --secret-file, or set"
+                                + " raft.tls.enabled = on and its files in the configuration that --config names");
             case HANGS_UP ->
                 tls
-                        ? Optional.of(server.hostAndPort() + " hangs up on TLS: check whether raft.tls.enabled is on"
-                                + " there too")
+                        ? Optional.of(server.hostAndPort() + " hangs up on TLS: check whether raft.tls.secret-file or"
+                                + " raft.tls.enabled is set there too")
                         : unreachableClient(server);
             case OTHER -> Optional.of(server.hostAndPort() + " is no node: another program answers there");
             case SILENCE ->
@@ -271,6 +272,14 @@ public final class RemoteCluster implements Cluster {
                         ? Optional.empty()
                         : Optional.of("neither the hosts file nor a name server knows " + server.host());
         };
+    }
+
+    private Optional<String> otherSecret(PeerAddress server) {
+        return Optional.of(clusterAddresses.config().config())
+                .filter(TlsSettings::hasSecret)
+                .flatMap(config -> new TlsProbe(STEP_TIMEOUT)
+                        .otherSecret(server, TlsSettings.of(config).files()))
+                .map(why -> server.hostAndPort() + ": " + why);
     }
 
     /**

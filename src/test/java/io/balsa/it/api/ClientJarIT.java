@@ -36,6 +36,14 @@ final class ClientJarIT {
             } catch (IllegalArgumentException refused) {
                 System.out.println(refused.getMessage());
             }
+            var secret = java.nio.file.Path.of("SECRET");
+            io.balsa.tls.SharedSecret.createIfMissing(secret);
+            try {
+                Connection.open(com.typesafe.config.ConfigFactory.parseMap(java.util.Map.of(
+                        "raft.client.endpoints", "https://127.0.0.1:1", "raft.tls.secret-file", secret.toString())));
+            } catch (io.balsa.config.BadConfigException refused) {
+                System.out.println(refused.getMessage());
+            }
             """;
 
     @TempDir
@@ -44,7 +52,9 @@ final class ClientJarIT {
     @Test
     void theProgramOfTheManualRunsWithFiveJars() throws Exception {
         int port = Ports.free();
-        String program = firstProgram("src/site/markdown/client.md", port).replace("System.out", MORE + "System.out");
+        String program = firstProgram("src/site/markdown/client.md", port)
+                .replace("System.out", MORE + "System.out")
+                .replace("SECRET", folder.resolve("secret").toString());
         Path source = Files.writeString(folder.resolve("Invoice.java"), program);
 
         try (Raft raft = start(port)) {
@@ -55,7 +65,10 @@ final class ClientJarIT {
             assertThat(result.text())
                     .as(result.err())
                     .contains("Visit[at=1970-01-01T00:00:00Z, by=Optional[ann]]", "Optional[node-1]")
-                    .contains("depend on balsa-core", "locked with fence");
+                    .contains(
+                            "depend on balsa-core",
+                            "add the dependency org.bouncycastle:bcprov-jdk18on",
+                            "locked with fence");
             assertThat(result.err()).contains("has shortened a session's time to live from PT216H");
         }
     }

@@ -6,6 +6,7 @@ import io.balsa.it.fixture.Shell;
 import io.balsa.tls.CertificateAuthority;
 import io.balsa.tls.CertificateIdentity;
 import io.balsa.tls.KeyFiles;
+import io.balsa.tls.SharedSecret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -78,8 +79,25 @@ final class CertsIT {
     }
 
     @Test
+    void aSecretIsClosedToOthersNeverOverwrittenAndHasAPublicAuthority() throws Exception {
+        Path secret = folder.resolve("shop secret");
+        Shell.Result made = certs("secret", secret.toString());
+        String text = Files.readString(secret);
+
+        assertThat(made.text() + made.err()).contains("raft.tls.secret-file").doesNotContain(text.strip());
+        assertThat(Files.getPosixFilePermissions(secret)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(certs("secret", secret.toString()).code()).isEqualTo(7);
+        assertThat(secret).hasContent(text);
+        assertThat(certs("--secret", secret.toString(), "authority").code()).isZero();
+        assertThat(certs.resolve("authority.pem")).hasContent(SharedSecret.authoritiesInPem(secret));
+        Files.writeString(secret, "password");
+        assertThat(certs("--secret", secret.toString(), "authority").code()).isEqualTo(6);
+    }
+
+    @Test
     void invalidArgumentsAreAUsageError() throws Exception {
         assertThat(certs().code()).isEqualTo(2);
+        assertThat(certs("secret").code()).isEqualTo(2);
         assertThat(certs("king").code()).isEqualTo(2);
         assertThat(certs("node").code()).isEqualTo(2);
         assertThat(certs("node", "a/b").code()).isEqualTo(2);
