@@ -128,12 +128,12 @@ final class SharedSecretIT {
 
     /** Returns when a node has closed the connections of the old secret. */
     private void removeOldSecret() throws Exception {
-            try (SSLSocket witness =
-                    open(contextOf(Files.writeString(folder.resolve("kept"), old + next)), nodes.port(3))) {
-                assertThat(status(witness)).isEqualTo("HTTP/1.1 200");
-                rotateTo(next);
-                assertThat(isClosedByNode(witness)).isTrue();
-            }
+        try (SSLSocket witness =
+                open(contextOf(Files.writeString(folder.resolve("kept"), old + next)), nodes.port(3))) {
+            assertThat(status(witness)).isEqualTo("HTTP/1.1 200");
+            rotateTo(next);
+            assertThat(isClosedByNode(witness)).isTrue();
+        }
     }
 
     private static void awaitMore(List<Counting> loads) throws Exception {
