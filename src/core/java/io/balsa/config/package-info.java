@@ -5,6 +5,7 @@
  *   <li>{@link io.balsa.config.NodeConfig} reads the configuration of a node; {@code ClientConfig} that of a client.
  *   <li>{@link io.balsa.config.Settings} has the settings of a server, for the other packages.
  *   <li>{@code SettingsReader} reads and checks each value; {@code CrossChecks} checks whether values fit together.
+ *   <li>{@code Protection} refuses a node that would serve other hosts without authentication.
  *   <li>{@code UnknownKeys}, {@code StrayKeys}, {@code IgnoredPekkoKeys} and {@code DoubtfulValues} find what would be
  *       ignored or misread.
  *   <li>{@link io.balsa.config.PekkoSettings} adds the settings of Pekko that Balsa needs.

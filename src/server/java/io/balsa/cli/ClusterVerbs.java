@@ -13,6 +13,8 @@ import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.measure.ProgramInfo;
 import io.balsa.model.Advice;
+import io.balsa.model.HostName;
+import io.balsa.model.PeerAddress;
 import io.balsa.model.Scope;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -168,6 +171,20 @@ final class ClusterVerbs {
             return await(checks.examine(questions, new TreeMap<>(members)));
         }
 
+        /** It is not a finding, which would fail the scripts of operators who have opened their cluster on purpose. */
+        private static void warnIfOpen(ClientMain client, ClusterView view) {
+            Stream<String> members = view.nodes().values().stream().map(ClusterView.Node::address);
+            if (!client.addresses().hasCredentials()
+                    && Stream.concat(client.addresses().routes().stream(), members)
+                            .filter(PeerAddress::isFull)
+                            .anyMatch(address -> !HostName.isLoopback(
+                                    PeerAddress.parse(address).host()))) {
+                client.output()
+                        .remark("warning: the cluster listens beyond loopback, and has answered without credentials;"
+                                + " see security.md");
+            }
+        }
+
         private static CompletionStage<Readers> readers(
                 ClientMain client, Optional<ShardVisitor.Shard> shard, Optional<String> machine) {
             Connection first = client.cluster().connection();
@@ -183,6 +200,7 @@ final class ClusterVerbs {
         void run(ClientMain client) {
             Diagnosis diagnosis = examine(client).without(except);
             client.output().print(diagnosis.toAnswer(), json ? Answer.Format.JSON : client.format());
+            diagnosis.view().ifPresent(view -> warnIfOpen(client, view));
             List<Finding> findings = diagnosis.findings();
             if (!findings.isEmpty()) {
                 String next = findings.get(0).next();

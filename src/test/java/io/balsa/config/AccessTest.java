@@ -31,7 +31,13 @@ final class AccessTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft.http.token-file = t", "raft.http.tls = on", "raft.tls.enabled = on"})
+    @ValueSource(
+            strings = {
+                "raft.http.token-file = t",
+                "raft.http.tls = on",
+                "raft.tls.enabled = on",
+                "raft.tls.secret-file = s"
+            })
     void anyProtectionCoversReadsOverHttpEvenWithTheOptOut(String protection) {
         HttpSettings.Access access = node(protection + ", raft.anybody-on-the-network-may-do-anything = on")
                 .http()

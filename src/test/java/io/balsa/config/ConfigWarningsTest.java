@@ -26,6 +26,7 @@ final class ConfigWarningsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "tls.secret-file = secret",
                 "http.token-file = tokens",
                 "http { token-file = tokens }",
                 "http.token-file = ${PATH}",
@@ -71,7 +72,7 @@ final class ConfigWarningsTest {
                 "pekko.log-level = DEBUG | 2 pekko.log-level  is no setting of Pekko. Did you mean loglevel?",
                 "pekko.remote.artery.advansed.a = 1 | Did you mean advanced?",
                 "raft.machines.bank = a.Bank, tls.enabled = true | so Balsa ignores it. Write raft.tls.enabled",
-                "raft.state-machine = a.Bank, protect-reads = on | ignores it. Did you mean raft.http.protect-reads?",
+                "raft.state-machine = a.Bank, token-file = t | or raft.http.token-file?",
                 "raft.state-machine = a.Bank, http.tokens-file = t | Did you mean raft.http.token-file?",
                 "raft.peers.m = \"m:1\"¶raft.peers.m = \"m:2\" | 3 raft.peers.m  is also set in line 2",
                 "raft.trace.max-size = 2 MiB | because raft.trace.file is not set",

@@ -56,6 +56,7 @@ final class ProtectionTest {
                 REMOTE + "raft.tls.enabled = on, pekko.remote.artery.transport = tcp",
                 REMOTE + "raft.tls.enabled = on, raft.http.host = 0.0.0.0",
                 OWN_TLS,
+                REMOTE + TOKENS + "raft.tls.secret-file = s",
                 TOKENS + "raft.http.tls = on"
             })
     void loopbackOrProtectionIsEnough(String settings) {

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The addresses of a cluster, and its id.
@@ -73,6 +74,13 @@ public record ClusterAddresses(
     /** Returns true if the client uses the HTTP port. The addresses are then not those of members. */
     public boolean areHttp() {
         return addresses.values().stream().anyMatch(HttpEndpoint::isMeant);
+    }
+
+    /** Returns whether the client has a secret, a certificate or a token. */
+    public boolean hasCredentials() {
+        return Stream.of(
+                        "tls.secret-file", "tls.key-store", "tls.certificate-file", "client.token", "client.token-file")
+                .anyMatch(key -> !config.config().getString("raft." + key).isEmpty());
     }
 
     /** Returns the hosts and ports to which the client connects, in the form of members' addresses. */

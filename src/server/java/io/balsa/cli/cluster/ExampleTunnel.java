@@ -1,6 +1,5 @@
 package io.balsa.cli.cluster;
 
-import com.typesafe.config.Config;
 import io.balsa.client.Connection;
 import io.balsa.config.HttpSettings;
 import io.balsa.model.PeerAddress;
@@ -30,7 +29,8 @@ final class ExampleTunnel {
     private ExampleTunnel() {}
 
     static Optional<Connection> open(ClusterAddresses example) {
-        if (!example.mayTunnel() || hasCredentials(example)) {
+        // A token may have fewer rights than the actor client.
+        if (!example.mayTunnel() || example.hasCredentials() || example.config().speaksTls()) {
             return Optional.empty();
         }
         String wanted = example.target().cluster();
@@ -55,14 +55,6 @@ final class ExampleTunnel {
             common = served;
         }
         return common;
-    }
-
-    /** A token may have fewer rights than the actor client. */
-    private static boolean hasCredentials(ClusterAddresses example) {
-        Config client = example.config().config().getConfig("raft.client");
-        return example.config().speaksTls()
-                || !client.getString("token").isEmpty()
-                || !client.getString("token-file").isEmpty();
     }
 
     /** Returns the id of the node's cluster, if the node is ready and lets anybody write over HTTP. */

@@ -86,8 +86,8 @@ public final class Authenticator {
             return SEND_A_TOKEN;
         }
         return access.tls()
-                ? "use the cluster's secret (bin/client.sh --secret-file FILE) or a certificate of this cluster that has"
-                        + " not expired, or give the node a raft.http.token-file"
+                ? "use the cluster's secret (bin/client.sh --secret-file FILE) or a certificate of this cluster that"
+                        + " has not expired, or give the node a raft.http.token-file"
                 : "this node is protected, and its HTTP port accepts no credentials; set raft.http.tls = on or a"
                         + " raft.http.token-file";
     }

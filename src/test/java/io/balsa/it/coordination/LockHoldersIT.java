@@ -70,6 +70,7 @@ final class LockHoldersIT {
         try (NamespaceHosts machines = NamespaceHosts.start(hosts);
                 NamedNodes nodes = new NamedNodes(folder, endpoints, NODES.size() == 1 ? REACHABLE : "");
                 JavaPrograms programs = new JavaPrograms(folder)) {
+            nodes.addSettings("raft.anybody-on-the-network-may-do-anything = on");
             startNodes(nodes, machines);
             nodes.awaitLeader();
             playAll(machines, programs, nodes);

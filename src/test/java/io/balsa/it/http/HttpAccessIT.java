@@ -2,6 +2,7 @@ package io.balsa.it.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.it.fixture.EchoMachine;
 import io.balsa.it.fixture.HttpCaller.Answer;
@@ -10,6 +11,7 @@ import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
 import io.balsa.it.fixture.TlsClient;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.kv.KeyValueMachine;
 import io.balsa.model.FormatLevel;
 import io.balsa.tls.CertificateAuthority;
 import io.balsa.tls.ReloadedFiles;
@@ -28,6 +30,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.AutoClose;
@@ -79,11 +84,21 @@ final class HttpAccessIT {
                 .isEqualTo(401);
         assertThat(nodes.put(1, "/api/v1/kv/k", "v", bearer(READER)).status()).isEqualTo(403);
         assertThat(nodes.get(1, "/req?age=42").status()).isEqualTo(401);
-        assertThat(nodes.get(1, "/api/v1/kv/k").status()).as("nothing was done").isEqualTo(404);
+        assertThat(nodes.get(1, "/api/v1/kv/k", bearer(READER)).status())
+                .as("nothing was done")
+                .isEqualTo(404);
 
         assertThat(nodes.put(1, "/api/v1/kv/k", "v", bearer(WRITER)).status()).isEqualTo(201);
         assertThat(nodes.get(1, "/req?age=42", bearer(WRITER)).status()).isEqualTo(200);
-        assertThat(nodes.get(1, "/api/v1/kv/k").status()).as("reading is free").isEqualTo(200);
+    }
+
+    @Test
+    void readsCanBeOpened() throws Exception {
+        settings.put("raft.http.protect-reads", "off");
+        start();
+
+        assertThat(nodes.put(1, "/api/v1/kv/k", "v").status()).isEqualTo(401);
+        assertThat(nodes.get(1, "/api/v1/kv/k").status()).isEqualTo(404);
         assertThat(nodes.get(1, "/api/v1/kv/k", bearer("not-one-of-them-0123")).status())
                 .as("who says who he is must be right")
                 .isEqualTo(401);
@@ -146,16 +161,50 @@ final class HttpAccessIT {
     }
 
     @Test
-    void readsMayNeedATokenToo() throws Exception {
-        settings.put("raft.http.protect-reads", "on");
+    void everyRouteButTheProbesNeedsAToken() throws Exception {
+        settings.put(
+                "raft.shards.parts",
+                Map.of("count", 1, "state-machine", KeyValueMachine.class.getName()));
         start();
+        Waiting.await(
+                "the shard serves",
+                () -> nodes.get(1, "/sets/parts/api/v1/kv", bearer(READER)).status() == 200);
+        Set<String> open = new TreeSet<>();
 
-        assertThat(nodes.get(1, "/api/v1/status").status()).isEqualTo(401);
-        assertThat(nodes.get(1, "/api/v1/status", bearer(READER)).status()).isEqualTo(200);
-        for (String path : new String[] {"/", "/alive", "/ready", "/health", "/metrics", "/api/v1/openapi.json"}) {
-            assertThat(nodes.get(1, path).status())
-                    .as(path + " is for everybody")
-                    .isEqualTo(200);
+        for (Map.Entry<String, JsonNode> path :
+                nodes.get(1, "/api/v1/openapi.json").json().get("paths").properties()) {
+            for (String method : List.of("GET", "HEAD", "PUT", "POST", "DELETE")) {
+                Stream.of("", "/groups/parts-0", "/sets/parts")
+                        .filter(group ->
+                                !Set.of(401, 404, 405).contains(statusWithoutToken(method, group + path.getKey())))
+                        .forEach(group -> open.add(path.getKey()));
+            }
+        }
+
+        assertThat(open).containsExactly("/", "/alive", "/api/v1/openapi.json", "/health", "/metrics", "/ready");
+        assertThat(List.of("/api/v1/kv/k", "/groups/parts-0/api/v1/kv/k", "/sets/parts/api/v1/kv/k"))
+                .allMatch(absent -> statusWithoutToken("GET", absent) == 401);
+    }
+
+    private int statusWithoutToken(String method, String template) {
+        HttpRequest request = nodes.request(1, template.replaceAll("\\{[a-z]+}", "1"))
+                .method(method, BodyPublishers.noBody())
+                .build();
+        return Waiting.join(nodes.client().sendAsync(request, BodyHandlers.discarding()))
+                .statusCode();
+    }
+
+    @Test
+    void probesAndMetricsRevealNoData() throws Exception {
+        settings.put("raft.quota", "64 KiB");
+        start();
+        nodes.put(1, "/api/v1/kv/private-key", "private-".repeat(8000), bearer(WRITER));
+        nodes.get(1, "/private-path", bearer(WRITER));
+        Waiting.await("an alarm", () -> nodes.get(1, "/health").text().contains("quota-"));
+
+        assertThat(nodes.get(1, "/api/v1/status", bearer(READER)).text()).contains("of its quota");
+        for (String path : List.of("/alive", "/ready", "/health", "/metrics")) {
+            assertThat(nodes.get(1, path).text()).doesNotContain("private-", "of its quota");
         }
     }
 
@@ -185,7 +234,7 @@ final class HttpAccessIT {
     void aNodeRevealsNoSecrets() throws Exception {
         start();
 
-        String config = nodes.get(1, "/api/v1/config").text();
+        String config = nodes.get(1, "/api/v1/config", bearer(READER)).text();
         assertThat(config).contains("raft.http.token-file", "raft.tls.password-file");
         assertThat(config).doesNotContain(ADMIN, WRITER, READER, CertificateAuthority.PASSWORD);
     }

@@ -52,7 +52,7 @@ final class HttpQuotaIT {
                 .contains("quota-exceeded", "\"retryable\":false", "\"outcome\":\"none\"");
         assertProblem(nodes.delete(1, "/api/v1/locks/other", AUTH, WRITER, KEY, session + ":2"), 404, "not-held");
 
-        assertThat(nodes.get(1, "/api/v1/kv/large").status()).isEqualTo(200);
+        assertThat(nodes.get(1, "/api/v1/kv/large", AUTH, WRITER).status()).isEqualTo(200);
         assertThat(nodes.put(1, "/api/v1/sessions/" + session, "", AUTH, WRITER).status())
                 .isEqualTo(200);
         assertThat(delete("/locks/held", AUTH, WRITER, KEY, session + ":1")).isEqualTo(200);

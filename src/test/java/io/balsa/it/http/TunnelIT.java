@@ -92,7 +92,8 @@ final class TunnelIT {
         assertThat(refusalOf(as(WRITER).admin().snapshot("node-1"))).isEqualTo(Refusal.DENIED);
         assertOnlyAdministratorsChangeTheCluster();
         assertThat(refusalOf(as(WRITER).read(sessions))).isEqualTo(Refusal.DENIED);
-        assertThat(join(anybody.admin().status()).leader()).contains("node-1");
+        assertThat(refusalOf(anybody.admin().status())).isEqualTo(Refusal.DENIED);
+        assertThat(join(as(READER).admin().status()).leader()).contains("node-1");
         assertThat(join(as(WRITER).submit(put(1))).index()).isPositive();
         assertThat(SessionList.decode(join(as(ADMIN).read(sessions)).reply())).isPresent();
         LoggingTestKit.info("admin alice: tunnel TAKE_SNAPSHOT")
@@ -210,7 +211,7 @@ final class TunnelIT {
                         CertificateAuthority.password(folder.resolve("password"))
                                 .toString());
         settings.putAll(trust);
-        settings.put("raft.http.tls", "on");
+        settings.putAll(Map.of("raft.http.tls", "on", "raft.http.protect-reads", "off"));
         settings.put(
                 "raft.tls.key-store",
                 ours.issue(folder.resolve("node"), "urn:balsa:node:node-1").toString());
@@ -402,12 +403,12 @@ final class TunnelIT {
     private void startWithTokens() throws Exception {
         settings.put("raft.http.token-file", tokens().toString());
         settings.put("raft.http.token-reload-interval", "100 ms");
-        start();
+        start("Authorization", "Bearer " + READER);
     }
 
-    private void start() throws Exception {
+    private void start(String... headers) throws Exception {
         nodes = Nodes.started(folder.resolve("data"), 1, settings);
-        nodes.awaitNewestFormats();
+        nodes.awaitNewestFormats(headers);
     }
 
     private Connection as(String token) {

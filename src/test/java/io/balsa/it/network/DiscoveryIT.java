@@ -151,6 +151,7 @@ final class DiscoveryIT {
         for (String name : names) {
             nodes.configure(name, """
                     raft { cluster-id = it, warmup = off, http.enabled = off }
+                    raft.anybody-on-the-network-may-do-anything = on
                     raft.discovery { address = "%s", count = %s, allow-join = on }
                     """.formatted(address, String.valueOf(count)));
             hosts.announce(name);

@@ -30,6 +30,7 @@ final class HostNamesIT {
     void aNodeWaitsForItsNameAndIsFoundUnderAnotherAddress(@TempDir Path folder) throws Exception {
         hosts(folder, "127.0.0.1 n1.test");
         try (NamedNodes nodes = nodes(folder, "n1", "n2")) {
+            nodes.protect();
             nodes.start("n1", List.of());
             nodes.start("n2", List.of());
             nodes.await("n2", "knows this name; waiting");

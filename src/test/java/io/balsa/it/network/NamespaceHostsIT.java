@@ -31,6 +31,7 @@ final class NamespaceHostsIT {
     void aClusterWorksByHostNamesAlone() throws Exception {
         try (NamespaceHosts machines = NamespaceHosts.start("db1", "db2", "desk");
                 NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(ENDPOINTS).headMap("db3"), "")) {
+            nodes.protect();
             nodes.start("db1", machines.on("db1"));
             nodes.start("db2", machines.on("db2"));
             nodes.awaitLeader();
@@ -46,6 +47,7 @@ final class NamespaceHostsIT {
     void itGoesOnWithoutItsLeader() throws Exception {
         try (NamespaceHosts namespaceHosts = NamespaceHosts.start("db1", "db2", "db3", "desk");
                 NamedNodes nodes = new NamedNodes(folder, new TreeMap<>(ENDPOINTS), "")) {
+            nodes.protect();
             List<String> desk = namespaceHosts.on("desk");
             for (String node : ENDPOINTS.keySet()) {
                 nodes.start(node, namespaceHosts.on(node));

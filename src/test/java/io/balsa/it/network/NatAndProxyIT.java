@@ -12,7 +12,6 @@ import io.balsa.it.fixture.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,8 +52,7 @@ final class NatAndProxyIT {
     /** How many changes each program must see after a fault, before that fault ends. */
     private static final int PROGRESS = 10;
 
-    private static final String HTTP =
-            "raft { http.host = \"0.0.0.0\", anybody-on-the-network-may-do-anything = on }\n";
+    private static final String HTTP = "raft { http.host = \"0.0.0.0\", anybody-on-the-network-may-do-anything = on }";
 
     /** The defaults are those of Debian's {@code /etc/haproxy/haproxy.cfg}, without its log and its error pages. */
     private static final String HAPROXY = """
@@ -99,7 +97,7 @@ final class NatAndProxyIT {
         programs = new JavaPrograms(folder);
         nodes = new NamedNodes(
                 folder, new TreeMap<>(NODES.stream().collect(Collectors.toMap(id -> id, id -> id + ":7051"))), "");
-        Files.writeString(folder.resolve("cluster.conf"), HTTP, StandardOpenOption.APPEND);
+        nodes.addSettings(HTTP);
         for (String node : NODES) {
             nodes.start(node, machines.on(node));
         }
