@@ -24,7 +24,7 @@ public final class RoutesPage {
             together, and each node serves the OpenAPI description at `/api/v1/openapi.json`.
 
             - **The role** of a route applies once [tokens or HTTPS](security.md#http) are on. The `read` role is
-              checked only with `raft.http.protect-reads`.
+              not checked with `raft.http.protect-reads = off`.
             - **The [scope](shards-operations.md#scopes)** applies to a cluster with shards. Without a prefix, a route
               with scope *group* or *set* covers only `main`, and one with scope *cluster* covers all groups.
             - **A prefix** before the path selects shards, as in `/sets/accounts/api/v1/kv/acme`. `/groups/NAME` selects
