@@ -179,11 +179,12 @@ ready_pod() {
     [ "$(grep -c 'helm.sh/hook: "pre-install,pre-upgrade"' "$work/all")" = 2 ] || fail "a Secret is not a hook"
     has "write app $(sed -n 's/^  token: //p' "$work/all")"
     [ "$(render | grep -A1 '^  secret: ')" != "$(grep -A1 '^  secret: ' "$work/all")" ] || fail "the secret is not random"
-    refused existingSecret=own 'which does not exist'
-    for name in balsa-secret balsa-app own; do echo 'kind: Secret' >"$chart/Secret-$name"; done
-    { render && render --set existingSecret=own; } >"$work/all"
+    render --set existingSecret=own,tokenSecret=tokens >"$work/all"
     lacks 'kind: Secret'
     has 'secretName: "own"'
+    for name in balsa-secret balsa-app; do echo 'kind: Secret' >"$chart/Secret-$name"; done
+    render >"$work/all"
+    lacks 'kind: Secret'
 )
 
 # With --reuse-values, the templates get the defaults of the installed release.

@@ -18,10 +18,7 @@ stringData:
 {{- $secret := include "balsa.secret" . }}
 {{- $app := include "balsa.app" . }}
 {{- if and $secret (lookup "v1" "Service" $namespace "") }}
-{{- if not (lookup "v1" "Secret" $namespace $secret) }}
-{{- if .Values.existingSecret }}
-{{- fail (printf "existingSecret names the Secret %s, which does not exist. Create it: openssl rand -hex 32 | kubectl create secret generic -n %s %s --from-file secret=/dev/stdin" $secret $namespace $secret) }}
-{{- end }}
+{{- if not (or .Values.existingSecret (lookup "v1" "Secret" $namespace $secret)) }}
 {{- include "balsa.newSecret" (list $secret (dict "secret" (print (randBytes 32) "\n"))) }}
 {{- end }}
 {{- if and $app (not (lookup "v1" "Secret" $namespace $app)) }}
