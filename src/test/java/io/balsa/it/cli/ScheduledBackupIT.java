@@ -9,7 +9,7 @@ import io.balsa.it.manual.PageCommands;
 import io.balsa.it.manual.Placeholders;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.site.SitePages;
-import io.balsa.tls.CertificateAuthority;
+import io.balsa.tls.SharedSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,7 +200,7 @@ final class ScheduledBackupIT {
     }
 
     @Test
-    void theUnitSavesAClusterWithShardsTlsAndTokensByTheSettingsOfTheManual() throws Exception {
+    void theUnitSavesAClusterWithShardsAndASecretByTheSettingsOfTheManual() throws Exception {
         try (Nodes nodes = new Nodes(folder.resolve("data"), 1, protectedWithShards())) {
             nodes.start(1);
             writeIntoAShard(nodes);
@@ -214,7 +214,8 @@ final class ScheduledBackupIT {
             assertThat(newest.resolve("accounts-0.backup")).isNotEmptyFile();
             assertThat(permissions(newest)).isEqualTo("rwx------");
 
-            Files.writeString(folder.resolve("backup.token"), "a-token-that-has-been-withdrawn");
+            Files.delete(folder.resolve("shop.secret"));
+            SharedSecret.createIfMissing(folder.resolve("shop.secret"));
             List<String> before = saved();
             Files.move(newest, backups.resolve("kept.backup"));
             assertThat(runUnit().code()).isEqualTo(6);
@@ -237,24 +238,13 @@ final class ScheduledBackupIT {
     }
 
     private Map<String, Object> protectedWithShards() throws IOException {
-        CertificateAuthority ours = new CertificateAuthority("ours");
-        String token = Files.readString(Files.writeString(folder.resolve("backup.token"), "token-of-backups-01234"));
+        SharedSecret.createIfMissing(folder.resolve("node.secret"));
+        Files.copy(folder.resolve("node.secret"), folder.resolve("shop.secret"));
         return Map.of(
                 "raft.cluster-id", "shop",
                 "raft.shards.accounts.count", 1,
                 "raft.shards.accounts.state-machine", KeyValueMachine.class.getName(),
-                "raft.http.tls", "on",
-                "raft.http.protect-reads", "on",
-                "raft.http.token-file",
-                        Files.writeString(folder.resolve("tokens"), "admin backup " + token)
-                                .toString(),
-                "raft.tls.key-store",
-                        ours.issue(folder.resolve("node.p12"), "urn:balsa:node:node-1")
-                                .toString(),
-                "raft.tls.trust-store", ours.trust(folder.resolve("trust.p12")).toString(),
-                "raft.tls.password-file",
-                        CertificateAuthority.password(folder.resolve("password"))
-                                .toString());
+                "raft.tls.secret-file", folder.resolve("node.secret").toString());
     }
 
     /** Runs the command of {@code balsa-backup@shop} with the real client. */
