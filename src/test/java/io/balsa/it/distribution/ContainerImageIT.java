@@ -76,7 +76,7 @@ final class ContainerImageIT {
                 .contains("quorum ok");
         assertThat(inData(printed.replaceFirst("(?s).*\n  (bin/client[^\n]*).*", "../opt/balsa/$1")))
                 .contains("quorum ok");
-        assertThat(inData(curl + " -X PUT -d hello")).endsWith("200");
+        assertThat(inData(curl + " -X PUT -d hello")).endsWith("201");
         assertThat(inData(curl.replace("Authorization", "Other"))).endsWith("401");
     }
 
