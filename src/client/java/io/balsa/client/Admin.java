@@ -23,8 +23,8 @@ import java.util.function.Supplier;
  * <p>Stages fail as those of a {@link BalsaClient} do, and every request is safe to retry. A request has up to three
  * steps: finding the leader, asking it, and observing the result. Each may take {@code raft.client.timeout}.
  *
- * <p>With shards, {@link #verify}, {@link #balance} and {@link #drain} cover the whole cluster. The other requests
- * apply to one group: use the {@code admin()} of a shard's client for that shard.
+ * <p>With shards, {@link #verify}, {@link #purge}, {@link #balance} and {@link #drain} cover the whole cluster. The
+ * other requests apply to one group: use the {@code admin()} of a shard's client for that shard.
  */
 public final class Admin {
     private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofMillis(500), Duration.ofSeconds(3));
@@ -95,6 +95,24 @@ public final class Admin {
         return begin(() -> administration
                 .snapshot(Optional.of(id))
                 .thenApply(taken -> taken.get(id).last().index()));
+    }
+
+    /**
+     * Removes from the files of all members, in every group, what was deleted or overwritten before this call.
+     * Subscribers and watchers that are behind get a gap. Replies that a session has not acknowledged and events that
+     * are not confirmed are part of the state, and stay.
+     *
+     * <p>The stage completes when the files are gone. Otherwise it fails with an {@link OutcomeUnknownException} that
+     * names each node that has not purged, with the reason; the other nodes have.
+     *
+     * @param wait how long each member may take in each group
+     * @return the ids of the nodes
+     */
+    public CompletionStage<List<String>> purge(Duration wait) {
+        return begin(() -> administration
+                .purge(wait)
+                .thenApply(
+                        report -> List.copyOf(report.requireComplete().byNode().keySet())));
     }
 
     /**

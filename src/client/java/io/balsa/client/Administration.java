@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.threads.Waits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -93,5 +94,26 @@ public record Administration(GroupAccess group) {
                         shards.failed().values().stream()
                                 .map(failure -> failure instanceof AdminFailure known ? known.forProgram() : failure)
                                 .toList())));
+    }
+
+    /** Purges the files of this group alone; see {@link Admin#purge}. */
+    public CompletionStage<PurgeReport> purgeGroup(Duration wait) {
+        return new GroupPurge(group, wait).run(Map.of());
+    }
+
+    /** Purges this group and then each of its shards. The report has the nodes that have failed too. */
+    public CompletionStage<PurgeReport> purge(Duration wait) {
+        return purgeGroup(wait).thenCompose(own -> group.answers()
+                .thenCompose(answers -> new ShardVisitor(group, answers)
+                        .inTurn(shard -> new GroupPurge(shard.access(), wait).run(answers.answering())))
+                .exceptionally(unlisted -> new ShardVisitor.Results<>(
+                        Map.of(), Map.of("shards", AdminFailure.in("shards", Waits.causeOf(unlisted)))))
+                .thenApply(shards -> shards.done().values().stream()
+                        .reduce(own, PurgeReport::and)
+                        .and(new PurgeReport(
+                                List.of(),
+                                shards.failed().values().stream()
+                                        .map(Throwable::getMessage)
+                                        .toList()))));
     }
 }

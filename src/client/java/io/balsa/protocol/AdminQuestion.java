@@ -55,6 +55,7 @@ public sealed interface AdminQuestion {
         return switch (name) {
             case "LOG" -> Optional.of(new Log(in.number(), in.number()));
             case "BACKUP" -> Optional.of(new Backup(in.number(), in.number(), in.hasMore() && in.flag()));
+            case "PURGE" -> Optional.of(new Purge(in.number()));
             case "SKIP" -> Optional.of(new Skip(in.number()));
             case "TRANSFER" -> Optional.of(new Transfer(in.flagged(ByteReader::text)));
             case "MEMBERS" -> Optional.of(ChangeMembers.read(in));
@@ -145,6 +146,19 @@ public sealed interface AdminQuestion {
         @Override
         public void write(ByteWriter out) {
             out.text("SKIP").number(index);
+        }
+    }
+
+    /** Asks a server to purge its files, or how far it is with that. */
+    record Purge(long index) implements AdminQuestion {
+        @Override
+        public boolean isRepeatable() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.text("PURGE").number(index);
         }
     }
 

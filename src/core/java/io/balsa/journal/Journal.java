@@ -120,15 +120,16 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     /** Saves that an entry of the synced log is committed. Entries do not wait for that. Not answered. */
     public record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
 
-    /** Begins a new segment soon, so that a later {@link Compact} can drop all present entries. Not answered. */
-    public record BeginSegment() implements Command {}
-
-    /** Does the same in a file that was never used. Answered by a {@link Local.PurgeStep} with the last index before. */
-    public record BeginPurge(long run) implements Command {}
+    /**
+     * Begins a new segment soon, so that a later {@link Compact} can drop all present entries.
+     *
+     * @param purge the run that needs an unused file, and gets a {@link Local.PurgeStep} with the last index before it
+     */
+    public record BeginSegment(Optional<Long> purge) implements Command {}
 
     /**
      * Removes the entries up to {@code index} from all files, including the redo log. A durable snapshot up to {@code
-     * covered} has all entries before the segment of {@link BeginPurge}. Answered by a {@link Local.PurgeStep}.
+     * covered} has all entries before the segment of {@link BeginSegment}. Answered by a {@link Local.PurgeStep}.
      */
     public record EndPurge(long run, long index, long covered) implements Command {}
 
@@ -136,7 +137,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     public record SaveMark(Storage storage, PurgeMark mark) implements Command {}
 
     /** The file for a new segment is ready, if there was room. */
-    record Prepared(Optional<BeginPurge> purge) implements Command {}
+    record Prepared(Optional<Long> purge) implements Command {}
 
     /** The redo log takes this journal's entries once its folder has this mark. */
     record Admitted(RedoMark mark) implements Command {}
@@ -208,8 +209,10 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
                 .onMessage(Restart.class, this::onRestart)
                 .onMessage(Compact.class, this::onCompact)
                 .onMessage(SaveCommitted.class, this::onSaveCommitted)
-                .onMessage(BeginSegment.class, begin -> maintain(prepare(Optional.empty())))
-                .onMessage(BeginPurge.class, begin -> maintain(prepare(Optional.of(begin))))
+                .onMessage(
+                        BeginSegment.class,
+                        begin -> maintain(new SegmentMaintenance.PrepareNow(
+                                begin.purge(), getContext().getSelf())))
                 .onMessage(Prepared.class, this::onPrepared)
                 .onMessage(EndPurge.class, this::onEndPurge)
                 .onMessage(SaveMark.class, save -> maintain(new SegmentMaintenance.SaveMark(save)))
@@ -287,28 +290,13 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
         return this;
     }
 
-    private SegmentMaintenance.Command prepare(Optional<BeginPurge> purge) {
-        return new SegmentMaintenance.PrepareNow(purge, getContext().getSelf());
-    }
-
     private Behavior<Command> onPrepared(Prepared prepared) {
         onFlush();
-        boolean begun = !full && beginSegment();
+        boolean begun = !full && log.purge().beginSegment();
+        Optional<String> obstacle = begun ? Optional.empty() : Optional.of("its disk is full; free some space");
         prepared.purge()
-                .map(purge -> begun
-                        ? Local.PurgeStep.done(purge.run(), log.last().index())
-                        : Local.PurgeStep.failed(purge.run(), "its disk is full; free some space"))
-                .ifPresent(raft::tell);
+                .ifPresent(run -> raft.tell(new Local.PurgeStep(run, log.last().index(), obstacle)));
         return this;
-    }
-
-    private boolean beginSegment() {
-        try {
-            log.beginSegment();
-            return true;
-        } catch (StorageFullException noRoom) {
-            return false;
-        }
     }
 
     private Behavior<Command> onEndPurge(EndPurge end) {

@@ -33,7 +33,7 @@ final class SegmentMaintenance {
     record SaveMark(Journal.SaveMark save) implements Command {}
 
     /** Prepares a segment that the journal begins at once. Answered by {@link Journal.Prepared}. */
-    record PrepareNow(Optional<Journal.BeginPurge> purge, ActorRef<Journal.Command> replyTo) implements Command {}
+    record PrepareNow(Optional<Long> purge, ActorRef<Journal.Command> replyTo) implements Command {}
 
     /** Deletes the files of all dropped segments, and then sends the answer. */
     record EndPurge(Local.PurgeStep answer, ActorRef<? super Local> replyTo) implements Command {}

@@ -35,6 +35,8 @@ public sealed interface AdminRequest extends RaftMessage {
             return new GetBackup(target, request, replyTo, backup.backup(), backup.piece(), withDeletedData);
         } else if (question instanceof AdminQuestion.Skip skip) {
             return new Skip(target, request, replyTo, skip.index());
+        } else if (question instanceof AdminQuestion.Purge purge) {
+            return new Purge(target, request, replyTo, purge.index());
         } else if (question instanceof AdminQuestion.Transfer transfer) {
             return new Transfer(target, request, replyTo, transfer.to());
         } else if (question instanceof AdminQuestion.ChangeMembers change) {
@@ -46,7 +48,12 @@ public sealed interface AdminRequest extends RaftMessage {
         } else if (question instanceof AdminQuestion.OfGroup shard) {
             return of(shard.question(), new Target(target.cluster(), shard.group()), request, replyTo);
         }
-        return switch ((AdminQuestion.Plain) question) {
+        return ofPlain((AdminQuestion.Plain) question, target, request, replyTo);
+    }
+
+    private static AdminRequest ofPlain(
+            AdminQuestion.Plain question, Target target, long request, ActorRef<AdminReply> replyTo) {
+        return switch (question) {
             case STATUS -> new GetStatus(target, request, replyTo);
             case CONDITION -> new GetCondition(target, request, replyTo);
             case SNAPSHOTS -> new ListSnapshots(target, request, replyTo);
@@ -143,6 +150,15 @@ public sealed interface AdminRequest extends RaftMessage {
     record RemoveShards(
             Target target, long request, ActorRef<AdminReply> replyTo, String set, boolean withData, boolean dryRun)
             implements AdminRequest {}
+
+    /**
+     * Makes this server remove from its files what the entries up to an index have deleted or overwritten. The leader
+     * appends that entry if it is the next. Answered at once by {@link AdminReply.Begun}: without a refusal when the
+     * files are gone, and with {@code NOT_READY} until then. The index in the answer is 0 unless the request has begun
+     * a purge.
+     */
+    @InternalApi
+    record Purge(Target target, long request, ActorRef<AdminReply> replyTo, long index) implements AdminRequest {}
 
     /** Makes this follower replace its state by the leader's; answered by {@link AdminReply.Begun}. */
     record Refill(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}

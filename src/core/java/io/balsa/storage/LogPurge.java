@@ -25,6 +25,16 @@ public final class LogPurge {
         log.attempt("delete old segments", pool::stopReuse);
     }
 
+    /** Only the thread that writes the log may call this. Returns false when there is no room for a segment. */
+    public boolean beginSegment() {
+        try {
+            log.beginSegment();
+            return true;
+        } catch (StorageFullException full) {
+            return false;
+        }
+    }
+
     /** Returns whether no segment that is left has bytes of an entry up to this index. */
     public boolean hasDropped(long index) {
         return log.base().index() >= index

@@ -144,6 +144,10 @@ public final class RedoReplay {
         }
     }
 
+    static boolean isKept(String file) {
+        return file.startsWith("kept-");
+    }
+
     private static String keptName(long logId) {
         return "kept-" + HexFormat.of().toHexDigits(logId) + ".log";
     }

@@ -321,7 +321,7 @@ public final class SegmentedLog {
     }
 
     /** Begins a segment, so that {@link #compact} can drop all present entries. A new, empty one stays. */
-    public void beginSegment() throws StorageFullException {
+    void beginSegment() throws StorageFullException {
         checkWorking();
         clearPartialWrite();
         if (tail().firstIndex() <= last.index() || tail().header().reused()) {

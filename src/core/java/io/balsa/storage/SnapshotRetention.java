@@ -3,6 +3,7 @@ package io.balsa.storage;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -156,10 +157,22 @@ final class SnapshotRetention {
         if (!pool.isEmpty()) {
             sweep(List.of(SnapshotFile.describe(disk, SnapshotFile.name(last))));
             pool.force();
+            forceEngineFolders();
         }
         return open.stream().anyMatch(read -> !read.snapshot().last().equals(last))
                 ? Optional.of("a backup or a follower is reading an older snapshot; try again when that has ended")
                 : Optional.empty();
+    }
+
+    /** Nothing else makes a deletion in these folders durable. Only a server with state on disk has them. */
+    private void forceEngineFolders() throws IOException {
+        for (String folder : List.of("store/work", "store/checkpoint")) {
+            try {
+                disk.forceDir(folder);
+            } catch (NoSuchFileException missing) {
+                continue; // it has no file either
+            }
+        }
     }
 
     /** Deletes the files that belong to none of these snapshots, and are neither read nor expected. */

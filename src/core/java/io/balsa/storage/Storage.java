@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -165,6 +166,18 @@ public final class Storage implements AutoCloseable {
     /** Looks whether the newest segment still has its name, as its own sync does. Any thread may call this. */
     public void checkNewestSegment() {
         guard().ifPresent(GuardedDisk::checkNewestSegment);
+    }
+
+    /** Returns a redo log that a start has set aside beside this main group's folder, if any. Looks at the disk. */
+    public Optional<String> keptRedoLog() {
+        String redo = RedoLog.folderOf(identity.group());
+        Optional<Disk> beside = disk.beside(redo);
+        try {
+            return (beside.isPresent() ? beside.get().list("") : List.<String>of())
+                    .stream().filter(RedoReplay::isKept).findFirst().map(file -> redo + "/" + file);
+        } catch (IOException e) {
+            throw new StorageException("cannot list the folder " + redo, e);
+        }
     }
 
     /** Returns the mark that the folder had when it was opened. */

@@ -49,6 +49,7 @@ final class ClusterVerbs {
             ShowStatus.class,
             Diagnose.class,
             ReplicaVerbs.Verify.class,
+            ReplicaVerbs.Purge.class,
             ReplicaVerbs.Refill.class,
             MemberVerbs.Member.class,
             ShardVerbs.class,

@@ -6,6 +6,7 @@ import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.Administration;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.PurgeReport;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Verification;
 import io.balsa.client.delivery.Outcome;
@@ -20,13 +21,14 @@ import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Verbs that compare the replicas, refill one, and skip a command that the state machine fails on. */
+/** Verbs that compare the replicas, purge their files, refill one, and skip a poison command. */
 final class ReplicaVerbs {
     private ReplicaVerbs() {}
 
@@ -110,6 +112,33 @@ final class ReplicaVerbs {
                             + " \"Replicas differ\"")
                     : Advice.run("refill " + result.suspended().get(0) + " replaces its state by the leader's");
             return new Failure(ClientExitCode.FOUND, problem, next);
+        }
+    }
+
+    @Command(
+            name = "purge",
+            description = "Removes deleted data from the files of all nodes, in every group or only in --group.",
+            footer = {
+                "",
+                "Exit code 0 when the files of all nodes are gone, and 4 if a node is down, too old, or has failed.",
+                "Subscribers and watchers that are behind get a gap."
+            })
+    @Covers(Scope.CLUSTER)
+    static final class Purge extends Verb {
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = Durations.class,
+                description = "How long each member may take in each group; default: 10m.")
+        private Duration wait = Duration.ofMinutes(10);
+
+        @Override
+        void run(ClientMain client) {
+            Administration cluster = client.administration();
+            PurgeReport report =
+                    await(client.namedGroup().isPresent() ? cluster.purgeGroup(wait) : cluster.purge(wait));
+            client.print(ReplicaAnswers.purged(report));
+            await(CompletableFuture.completedFuture(report).thenApply(PurgeReport::requireComplete));
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.show;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.InternalApi;
+import io.balsa.client.PurgeReport;
 import io.balsa.client.Verification;
 import io.balsa.model.ShardSummary;
 import io.balsa.protocol.reply.Digests;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The answers to {@code verify}, {@code refill} and {@code log skip}. */
+/** The answers to {@code verify}, {@code purge}, {@code refill} and {@code log skip}. */
 @InternalApi
 public final class ReplicaAnswers {
     private ReplicaAnswers() {}
@@ -158,5 +159,25 @@ public final class ReplicaAnswers {
                 new Skipped(skipped, index),
                 Long.toString(index),
                 "OK  command " + skipped + " is skipped; entry " + index + " records it");
+    }
+
+    public static Answer purged(PurgeReport report) {
+        record Node(String node, boolean purged, int groups, List<String> obstacles) {}
+        record Purged(List<Node> nodes, String stays) {}
+        String stays = "replies that a session has not acknowledged, unconfirmed events, and backups";
+        List<Node> nodes = new ArrayList<>();
+        TextTable table = new TextTable("NODE", "GROUPS", "RESULT");
+        report.byNode().forEach((id, replicas) -> {
+            List<String> obstacles = Stream.concat(
+                            PurgeReport.obstacles(replicas).stream(),
+                            report.unreached().stream().limit(1).map(any -> "a shard was not reached"))
+                    .toList();
+            nodes.add(new Node(id, obstacles.isEmpty(), replicas.size(), obstacles));
+            table.row(
+                    id,
+                    replicas.size(),
+                    obstacles.isEmpty() ? "purged" : "not purged: " + String.join("; ", obstacles));
+        });
+        return Answer.of(new Purged(nodes, stays), table).followedBy("No purge removes " + stays + ".\n");
     }
 }

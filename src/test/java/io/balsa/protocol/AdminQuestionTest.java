@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 final class AdminQuestionTest {
     private static final AdminQuestion LOG = new AdminQuestion.Log(1, 2);
     private static final AdminQuestion BACKUP = new AdminQuestion.Backup(3, 4, false);
+    private static final AdminQuestion PURGE = new AdminQuestion.Purge(6);
     private static final AdminQuestion SKIP = new AdminQuestion.Skip(5);
     private static final AdminQuestion TRANSFER = new AdminQuestion.Transfer(Optional.empty());
     private static final AdminQuestion MEMBERS = new AdminQuestion.ChangeMembers(Members.removing("n1", "n2"));
@@ -24,7 +25,7 @@ final class AdminQuestionTest {
     private static final AdminQuestion OF_SHARD = new AdminQuestion.OfGroup("accounts-7", SKIP);
     private static final List<AdminQuestion> ALL = Stream.concat(
                     Arrays.stream(Plain.values()),
-                    Stream.of(LOG, BACKUP, SKIP, TRANSFER, MEMBERS, MOVE, REMOVE, OF_SHARD))
+                    Stream.of(LOG, BACKUP, PURGE, SKIP, TRANSFER, MEMBERS, MOVE, REMOVE, OF_SHARD))
             .toList();
 
     @Test
@@ -77,7 +78,7 @@ final class AdminQuestionTest {
     void changesAreNeitherRepeatedNorReportedAsNotDone() {
         assertThat(ALL)
                 .filteredOn(AdminQuestion::isRepeatable)
-                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, Plain.SHARDS, LOG, BACKUP);
+                .containsExactly(Plain.STATUS, Plain.CONDITION, Plain.SNAPSHOTS, Plain.SHARDS, LOG, BACKUP, PURGE);
     }
 
     private static Optional<AdminQuestion> read(ByteWriter written) {

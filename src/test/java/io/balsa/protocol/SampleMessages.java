@@ -279,6 +279,7 @@ public final class SampleMessages {
                 new AdminReply.LogPage(1, 1, 7, 5, BYTES),
                 new AdminReply.Transferred(1, 2, Optional.of(AdminReply.Transferred.Refusal.IN_VAIN)),
                 new AdminRequest.Refill(TARGET, 1, probe()),
+                new AdminRequest.Purge(TARGET, 1, probe(), 9),
                 new AdminRequest.ListShards(TARGET, 1, probe()),
                 new AdminRequest.RemoveShards(TARGET, 1, probe(), "accounts", true, false),
                 new AdminRequest.MoveShards(TARGET, 1, probe(), List.of("n1"), List.of("n2"), true),

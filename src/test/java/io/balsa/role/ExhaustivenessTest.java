@@ -141,6 +141,7 @@ final class ExhaustivenessTest {
                 new AdminRequest.Verify(TARGET, 1, operator.getRef()),
                 new AdminRequest.Skip(TARGET, 1, operator.getRef(), 9),
                 new AdminRequest.Refill(TARGET, 1, operator.getRef()),
+                new AdminRequest.Purge(TARGET, 1, operator.getRef(), 9),
                 new AdminRequest.ListShards(TARGET, 1, operator.getRef()),
                 new AdminRequest.RemoveShards(TARGET, 1, operator.getRef(), "accounts", false, false),
                 new AdminRequest.MoveShards(TARGET, 1, operator.getRef(), List.of(), List.of(), false),

@@ -92,6 +92,17 @@ final class ShardSeedsTest {
         new Run(seed, 4, new ShardSet("accounts", 3, 3), SMALL_FILES).cutAllPower();
     }
 
+    /** Each replica purges its files and the redo log several times a second. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void purgingShardsLoseNothingWhenAllPowerFails(long seed) {
+        Run run = new Run(seed, 4, new ShardSet("accounts", 3, 3), SMALL_FILES);
+        run.cluster.nodes().forEach(node -> node.purgeWithin(Duration.ofMillis(200L << seed % 3), SMALL_FILES, false));
+        run.cutAllPower();
+        assertThat(run.cluster.nodes())
+                .allMatch(node -> node.folder(SimEnvironment.GROUP).exists("purged"));
+    }
+
     @Test
     void aSeedRepeatsItsRun() {
         assertThat(new Run(4, 1).move()).isEqualTo(new Run(4, 1).move());

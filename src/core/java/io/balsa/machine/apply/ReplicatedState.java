@@ -96,7 +96,7 @@ final class ReplicatedState {
 
     private void begin(LogEntry entry) {
         boolean isEmpty = entry.payload() instanceof Payload.NoOp || entry.payload() instanceof Payload.Verify;
-        boolean mayChange = !isEmpty || entry.time() >= sessions.nextExpiry();
+        boolean mayChange = !isEmpty || (machine.timed().isPresent() && entry.time() >= machine.nextExpiry());
         int open = sessions.count();
         sessions.begin(entry.index(), entry.time());
         if (mayChange || sessions.count() != open) {

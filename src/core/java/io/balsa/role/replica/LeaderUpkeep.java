@@ -263,6 +263,8 @@ final class LeaderUpkeep implements Replica.Upkeep {
             return skip(skip);
         } else if (request instanceof AdminRequest.Verify) {
             return schedule.verify(request, own.poison.index());
+        } else if (request instanceof AdminRequest.Purge purge) {
+            return own.purge(purge);
         } else if (request instanceof AdminRequest.ListShards) {
             return own.placement.list(request);
         } else if (request instanceof AdminRequest.MoveShards move) {

@@ -315,12 +315,24 @@ public final class LocalReplica implements Replica {
     public AdminReply handle(AdminRequest request, Optional<NodeId> leader) {
         if (request instanceof AdminRequest.ListShards) {
             return placement.list(request);
+        } else if (request instanceof AdminRequest.Purge asked) {
+            return purge(asked);
         } else if (!(request instanceof AdminRequest.Refill)) {
             return Answers.notLeader(request);
         }
         AdminReply.Begun answer =
                 leader.map(known -> refill.request(request, known)).orElseGet(() -> Answers.notReady(request));
         if (answer.refusal().isEmpty()) {
+            greet.run();
+        }
+        return answer;
+    }
+
+    AdminReply purge(AdminRequest.Purge request) {
+        AdminReply.Begun answer = poison.isBlocked()
+                ? Answers.refused(request, "its state machine fails on a command; run client.sh diagnose")
+                : purge.request(request, placement::alarms);
+        if (answer.index() > 0) {
             greet.run();
         }
         return answer;

@@ -4,13 +4,17 @@ import io.balsa.journal.Journal;
 import io.balsa.machine.apply.Applier;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.reply.AdminReply.Begun;
+import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.state.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Removes deleted and overwritten data from all files of this server, in any role. Each step leaves a folder that
@@ -72,24 +76,43 @@ final class Purge {
         this.schedule = new PurgeSchedule(node, applied);
     }
 
-    boolean isPurged(long index) {
-        return schedule.isPurged(index);
-    }
-
-    /** Returns why the last attempt has failed, until the next one begins. */
-    Optional<String> obstacle() {
-        return obstacle;
-    }
-
-    /** Asks for a purge up to an index, which the log may not have yet. Returns false for a repeated request. */
-    boolean request(long index) {
-        boolean isNew = index > requested;
-        if (isNew) {
-            requested = index;
+    /** Begins the purge that an operator asks for, and says how far it is. */
+    Begun request(AdminRequest.Purge request, Supplier<List<Alarm>> alarms) {
+        if (request.index() > node.log().last().index() + 1) {
+            return underWay(request, 0);
+        }
+        long begun = request.index() > requested ? request.index() : 0;
+        if (begun > 0) {
+            node.recorder().adminRequested(request, "purge");
+            requested = begun;
             obstacle = Optional.empty();
         }
         tick();
-        return isNew;
+        if (schedule.isPurged(request.index())) {
+            return keptFiles(alarms.get())
+                    .map(kept -> Answers.refused(request, kept))
+                    .orElseGet(() -> Answers.begun(request, begun));
+        }
+        return obstacle.map(reason -> Answers.refused(request, reason)).orElseGet(() -> underWay(request, begun));
+    }
+
+    private Begun underWay(AdminRequest.Purge request, long begun) {
+        String reason =
+                applied.get() < request.index() ? "it has not caught up with its leader" : "it is still at work";
+        return new Begun(request.request(), begun, Optional.of(Begun.Refusal.NOT_READY), reason);
+    }
+
+    /** Names files beside the main group's folder that may be the only copy of some entries. */
+    private Optional<String> keptFiles(List<Alarm> alarms) {
+        return alarms.stream()
+                .filter(alarm -> alarm.name().equals(Alarm.FOLDER_KEPT))
+                .map(alarm -> alarm.problem() + "; " + alarm.nextStep())
+                .findFirst()
+                .or(() -> node.workers()
+                        .storage()
+                        .keptRedoLog()
+                        .map(file -> file + " in its data folder may have the only copy of some entries;"
+                                + " see shards-recovery.md#the-redo-log"));
     }
 
     /** See {@link io.balsa.role.state.Replica#takeCleanSnapshot}. */
@@ -169,7 +192,7 @@ final class Purge {
         } else if (step == Step.STATE && isWhole) {
             step = Step.SEGMENT;
             needed = done.index();
-            node.workers().journal().tell(new Journal.BeginPurge(run));
+            node.workers().journal().tell(new Journal.BeginSegment(Optional.of(run)));
         } else if (step == Step.STATE || step == Step.SEGMENT) {
             needed = Math.max(step == Step.SEGMENT ? needed : 0, done.index());
             step = Step.SNAPSHOT;
@@ -184,7 +207,6 @@ final class Purge {
 
     private void takeSnapshot() {
         if (hasSnapshot()) {
-            answer(upTo, Optional.empty());
             step = isWhole ? Step.OLD_SNAPSHOTS : Step.NONE;
             if (isWhole) {
                 node.workers()
@@ -192,6 +214,7 @@ final class Purge {
                         .tell(new SnapshotWriter.KeepOnly(
                                 run, node.logCompaction().last()));
             }
+            answer(upTo, Optional.empty()); // last, because a waiter may ask for the next snapshot
         } else if (!awaitsSnapshot && applied.get() >= needed) {
             awaitsSnapshot = true;
             node.logCompaction().take(this::onSnapshotEnded);

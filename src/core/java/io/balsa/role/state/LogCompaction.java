@@ -60,7 +60,21 @@ public final class LogCompaction {
         }
         waiting.removeIf(request::equals); // a repeated request
         waiting.add(request);
+        if (!node.settings().replica().purgeWithin().isZero()) {
+            dropCoveredLog();
+        }
         workers.applier().tell(new Applier.TakeSnapshot());
+    }
+
+    /**
+     * Lets the log begin at the snapshot before the one that an operator asks for, however short it then is. That much
+     * stays for followers and subscribers that lag, and in case the new snapshot is damaged.
+     */
+    private void dropCoveredLog() {
+        long retained = limits.retainEntries() > 1 ? limits.retainEntries() : 0; // 1 leaves it to the size
+        workers.journal()
+                .tell(compaction(Math.min(last().index(), node.log().last().index() - retained), 0));
+        workers.journal().tell(new Journal.BeginSegment(Optional.empty()));
     }
 
     /**

@@ -65,6 +65,7 @@ public interface Replica {
         return request instanceof AdminRequest.Verify
                 || request instanceof AdminRequest.Skip
                 || request instanceof AdminRequest.Refill
+                || request instanceof AdminRequest.Purge
                 || request instanceof AdminRequest.ListShards
                 || request instanceof AdminRequest.MoveShards
                 || request instanceof AdminRequest.RemoveShards;

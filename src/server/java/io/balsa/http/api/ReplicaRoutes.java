@@ -1,6 +1,7 @@
 package io.balsa.http.api;
 
 import io.balsa.client.Administration;
+import io.balsa.client.PurgeReport;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
@@ -17,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Those of the {@link AdminRoutes} that compare the replicas, refill one, and skip a command. */
+/** Those of the {@link AdminRoutes} that compare the replicas, purge their files, refill one, and skip a command. */
 record ReplicaRoutes(Gateway gateway) {
     private static final String WAIT = "wait";
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
@@ -25,6 +26,7 @@ record ReplicaRoutes(Gateway gateway) {
     Stream<Route> routes() {
         return Stream.of(
                         Route.post(Scope.CLUSTER, "/api/v1/verify", this::verify),
+                        Route.post(Scope.CLUSTER, "/api/v1/purge", this::purge),
                         Route.post(Scope.GROUP, "/api/v1/members/{id}/refill", this::refill),
                         Route.post(Scope.GROUP, "/api/v1/log/{index}/skip", this::skip))
                 .map(route -> route.withParameters(WAIT));
@@ -35,6 +37,14 @@ record ReplicaRoutes(Gateway gateway) {
         return answer(
                 admin -> routed.namesGroup() ? admin.replicas().verify(wait) : admin.verify(wait),
                 ReplicaAnswers::verified);
+    }
+
+    private CompletionStage<HttpResponse> purge(RoutedRequest routed) {
+        Duration wait = wait(routed);
+        return answer(
+                admin -> (routed.namesGroup() ? admin.purgeGroup(wait) : admin.purge(wait))
+                        .thenApply(PurgeReport::requireComplete),
+                ReplicaAnswers::purged);
     }
 
     private CompletionStage<HttpResponse> refill(RoutedRequest routed) {

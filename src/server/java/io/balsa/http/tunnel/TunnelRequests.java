@@ -176,10 +176,7 @@ final class TunnelRequests {
     private void askMember(Frame.Ask frame, Consumer<Frame> answer) {
         gateway.transport()
                 .ask(frame.address(), frame.question(), limited(frame.timeoutMillis(), LONGEST_ASK), outcome -> {
-                    AdminQuestion asked = frame.question() instanceof AdminQuestion.OfGroup shard
-                            ? shard.question()
-                            : frame.question();
-                    if (!(asked instanceof AdminQuestion.Backup backup) || backup.piece() == 0) {
+                    if (!continues(frame.question(), outcome)) {
                         access.record(
                                 frame,
                                 outcome instanceof Outcome.Done<AdminReply> done
@@ -193,7 +190,22 @@ final class TunnelRequests {
                 });
     }
 
+    /** Returns whether the question only continues a request that the audit log has. */
+    private static boolean continues(AdminQuestion question, Outcome<AdminReply> outcome) {
+        AdminQuestion asked = question instanceof AdminQuestion.OfGroup shard ? shard.question() : question;
+        if (asked instanceof AdminQuestion.Purge) {
+            return outcome instanceof Outcome.Done<AdminReply> done
+                    && done.value() instanceof AdminReply.Begun answer
+                    && answer.index() == 0
+                    && answer.refusal().equals(Optional.of(AdminReply.Begun.Refusal.NOT_READY));
+        }
+        return asked instanceof AdminQuestion.Backup backup && backup.piece() != 0;
+    }
+
     private static String describe(AdminReply reply) {
+        if (reply instanceof AdminReply.Begun begun && begun.index() > 0) {
+            return "ok"; // a purge that has begun says that it is not ready
+        }
         return reply.refusal().map(why -> "refused, " + why).orElse("ok");
     }
 

@@ -133,7 +133,7 @@ final class HttpAccessIT {
                 .isEqualTo(403);
         assertThat(nodes.delete(1, "/api/v1/members/node-9", bearer(WRITER)).status())
                 .isEqualTo(403);
-        for (String path : List.of("verify", "members/node-1/refill", "log/1/skip")) {
+        for (String path : List.of("verify", "purge", "members/node-1/refill", "log/1/skip")) {
             assertThat(nodes.post(1, "/api/v1/" + path, "", bearer(WRITER)).status())
                     .isEqualTo(403);
         }
@@ -162,9 +162,7 @@ final class HttpAccessIT {
 
     @Test
     void everyRouteButTheProbesNeedsAToken() throws Exception {
-        settings.put(
-                "raft.shards.parts",
-                Map.of("count", 1, "state-machine", KeyValueMachine.class.getName()));
+        settings.put("raft.shards.parts", Map.of("count", 1, "state-machine", KeyValueMachine.class.getName()));
         start();
         Waiting.await(
                 "the shard serves",

@@ -151,6 +151,7 @@ final class HttpRoutesIT {
         showMoment("events", "events", "-N -H \"Last-Event-ID: $last\"");
         showMoment("takeSnapshots", "snapshot", POST);
         showMoment("verifyReplicas", "verify", POST);
+        showMoment("purge", "purge", POST);
         showMoment("downloadBackup", "backup", "-o cluster.backup");
     }
 

@@ -17,7 +17,8 @@ import java.util.SplittableRandom;
 /**
  * The operator of the replicas in a {@code FaultRun}. It has them compared at a short interval, and gives each server
  * another quota that is never reached. Nearly half of the clusters begin at an older format level, and their servers
- * are upgraded one by one. In half of the clusters it asks sound servers to refill themselves, at any moment.
+ * are upgraded one by one. In half of the clusters it asks sound servers to refill themselves, at any moment. The
+ * servers of every fourth seed purge their files all the time.
  *
  * <p>It has random numbers of its own, so a seed has the same faults with it and without it.
  */
@@ -45,13 +46,17 @@ public final class ReplicaOperator {
         if (isActive()) {
             Duration interval = Duration.ofMillis(50L << random.nextInt(5));
             environment.replicas(node -> new Settings.Replica(
-                    SMALLEST_QUOTA + Math.floorMod(-node.name().hashCode(), 5), interval, false));
+                    SMALLEST_QUOTA + Math.floorMod(-node.name().hashCode(), 5), interval, false, purgeWithin()));
             int oldest = plan.hasNamedMachines() ? FormatLevel.THIRD : FormatLevel.FIRST;
             // A member with a damaged disk cannot be upgraded, and would keep the cluster at its level.
             boolean upgrades =
                     random.nextBoolean() && !plan.runConditions().faults().contains(FaultKind.FILE_DAMAGE);
             environment.formatsUpTo(upgrades ? random.nextInt(oldest, FormatLevel.NEWEST) : FormatLevel.NEWEST);
         }
+    }
+
+    private Duration purgeWithin() {
+        return plan.seed() % 4 == 0 ? Duration.ofMillis(250L << Math.floorMod(plan.seed() / 4, 5)) : Duration.ZERO;
     }
 
     /** Schedules the upgrades and the refills for the time of the faults. */

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** One seed: three programs use both sets under faults, while the operator moves their shards. */
 public final class SetRun {
-    static final ShardSet KEYS = new ShardSet("keys", 2, 3);
+    public static final ShardSet KEYS = new ShardSet("keys", 2, 3);
     static final ShardSet JOBS = new ShardSet("jobs", 2, 3);
     static final List<String> GROUPS =
             Stream.of(KEYS, JOBS).flatMap(set -> set.groups().stream()).toList();
@@ -64,7 +64,8 @@ public final class SetRun {
     /** @param firstVoters of each shard, when it first served this program */
     private record User(SetProgram program, KeyUser keys, JobUser jobs, Map<String, Set<NodeId>> firstVoters) {}
 
-    private record Machine(ShardSet set) implements ShardMachine {
+    /** The state machines of a set with the key-value store, or with {@link Jobs}. */
+    public record Machine(ShardSet set) implements ShardMachine {
         @Override
         public StateMachine create(String group) {
             return CoordinationMachines.beside(isKeyValues() ? new KeyValueMachine() : new Jobs());

@@ -208,6 +208,19 @@ public final class ShardedNode {
                 .of(id(), settings.bootstrap());
     }
 
+    /** Gives the next process a deadline for purges, and says where it keeps a key-value store. */
+    public ShardedNode purgeWithin(Duration limit, Tuning tuning, boolean onDisk) {
+        SimSettings usual = SimSettings.usual(tuning);
+        settings = new SimSettings(
+                        tuning,
+                        usual.timing(),
+                        usual.membership(),
+                        new Settings.Replica(0, Duration.ZERO, false, limit),
+                        new Settings.Store(onDisk, 1 << 20, 1 << 11, 0, 2, Duration.ZERO, Duration.ofMinutes(1)))
+                .of(id(), settings.bootstrap());
+        return this;
+    }
+
     /** Starts a process, unless one runs. */
     public void boot() {
         if (process.isPresent()) {
