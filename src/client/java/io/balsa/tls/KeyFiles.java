@@ -42,7 +42,7 @@ public record KeyFiles(
      *     certificate
      */
     public static KeyFiles read(TlsFiles files) {
-        return read(files, SecretHolder.CLIENT);
+        return read(files, SecretHolder.client());
     }
 
     /** @param holder the owner of the certificate, if that is made from a secret */

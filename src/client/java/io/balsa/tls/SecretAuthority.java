@@ -6,11 +6,9 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.ECGenParameterSpec;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -111,12 +109,9 @@ final class SecretAuthority {
         return certificate;
     }
 
-    /** Creates a new key, and its certificate. */
     OwnKey issue(SecretHolder holder) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec("secp256r1"));
-            KeyPair pair = generator.generateKeyPair();
+            KeyPair pair = holder.key();
             X509Certificate issued = sign(
                     new X500Name("CN=" + holder.identity().name()),
                     SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()),

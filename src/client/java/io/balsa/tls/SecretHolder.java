@@ -1,14 +1,46 @@
 package io.balsa.tls;
 
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
 import java.util.List;
 
 /**
- * What a process writes into the certificate that it issues to itself from the shared secret.
- *
- * @param hosts names and addresses, for HTTPS clients that have only the authority's certificate
+ * What a process writes into the certificate that it issues to itself from the shared secret. Its key stays the same
+ * through a rotation, so that others recognize its open connections.
  */
-record SecretHolder(CertificateIdentity identity, List<String> hosts) {
-    /** Every client has this name, because a name that the holder chooses would prove nothing in the audit log. */
-    static final SecretHolder CLIENT =
-            new SecretHolder(new CertificateIdentity(CertificateIdentity.Kind.ADMIN, "secret-holder"), List.of());
+final class SecretHolder {
+    private final CertificateIdentity identity;
+    private final List<String> hosts;
+    private KeyPair key;
+
+    /** @param hosts names and addresses, for HTTPS clients that have only the authority's certificate */
+    SecretHolder(CertificateIdentity identity, List<String> hosts) {
+        this.identity = identity;
+        this.hosts = hosts;
+    }
+
+    /** Every client has the same name, because a name that the holder chooses would prove nothing in the audit log. */
+    static SecretHolder client() {
+        return new SecretHolder(new CertificateIdentity(CertificateIdentity.Kind.ADMIN, "secret-holder"), List.of());
+    }
+
+    CertificateIdentity identity() {
+        return identity;
+    }
+
+    List<String> hosts() {
+        return hosts;
+    }
+
+    /** Returns a random key, which is created at the first call and never leaves this process. */
+    synchronized KeyPair key() throws GeneralSecurityException {
+        if (key == null) {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            key = generator.generateKeyPair();
+        }
+        return key;
+    }
 }

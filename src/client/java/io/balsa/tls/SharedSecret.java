@@ -159,7 +159,7 @@ public final class SharedSecret {
         return values.length >= FEWEST_VALUES && IntStream.of(values).anyMatch(value -> value < 0);
     }
 
-    /** Creates a new key, and its certificate. */
+    /** Returns the holder's key, with a certificate from the first secret. */
     OwnKey issue(SecretHolder holder) {
         return authorities.get(0).issue(holder);
     }

@@ -43,7 +43,7 @@ public final class ArteryTls implements SSLEngineProvider {
         this.credentials = new Credentials(CredentialFiles.of(system).keys(), refusals);
         this.pendingHandshakes = new PendingHandshakes(system, settings.maxHandshakes(), settings.handshake());
         this.dialled = new DialledConnections(system);
-        this.admitted = new AdmittedConnections(system, refusals);
+        this.admitted = new AdmittedConnections(system, credentials, refusals);
     }
 
     /** Tests whether this class can close connections, for which it uses internals of Pekko. */

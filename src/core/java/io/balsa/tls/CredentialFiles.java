@@ -54,7 +54,7 @@ public final class CredentialFiles implements Extension {
             Optional<String> host = settings.enabled()
                     ? Optional.of(HostName.bare(config.getString("pekko.remote.artery.canonical.hostname")))
                     : Optional.empty();
-            SecretHolder holder = TlsSettings.hasSecret(config) ? SecretHolders.of(config) : SecretHolder.CLIENT;
+            SecretHolder holder = TlsSettings.hasSecret(config) ? SecretHolders.of(config) : SecretHolder.client();
             keys = Optional.of(Credentials.files(settings, host, holder));
         }
         return keys.orElseThrow();

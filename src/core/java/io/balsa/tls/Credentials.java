@@ -38,7 +38,7 @@ public final class Credentials {
      * @throws UnusableFileException when one of the files cannot be used
      */
     public Credentials(TlsSettings settings, RateLimitedLogger refusals) {
-        this(files(settings, Optional.empty(), SecretHolder.CLIENT), refusals);
+        this(files(settings, Optional.empty(), SecretHolder.client()), refusals);
     }
 
     /** Each instance has its own TLS sessions, so that none of HTTP is resumed at the port for nodes. */
@@ -129,7 +129,7 @@ public final class Credentials {
                         + ", where others dial this process, so that none would take it");
     }
 
-    private synchronized SSLContext context() {
+    synchronized SSLContext context() {
         KeyFiles newest = files.get();
         if (!newest.equals(ready.files())) {
             ready = ready(newest);

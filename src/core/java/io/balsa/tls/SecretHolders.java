@@ -21,7 +21,7 @@ final class SecretHolders {
     static SecretHolder of(Config config) {
         String node = config.hasPath("raft.node-id") ? config.getString("raft.node-id") : "";
         return node.isEmpty()
-                ? SecretHolder.CLIENT
+                ? SecretHolder.client()
                 : new SecretHolder(new CertificateIdentity(CertificateIdentity.Kind.NODE, node), hosts(config, node));
     }
 

@@ -62,7 +62,7 @@ final class NameConstraintsTest {
     @Test
     void aReloadKeepsTheOldCertificateAndSaysWhy() {
         root.issue(keys, NODE);
-        ReloadedFiles<KeyFiles> reloaded = Credentials.files(settings(), Optional.empty(), SecretHolder.CLIENT);
+        ReloadedFiles<KeyFiles> reloaded = Credentials.files(settings(), Optional.empty(), SecretHolder.client());
         KeyFiles before = reloaded.get();
 
         ofUris.issue(keys, NODE);

@@ -118,7 +118,7 @@ public record HttpPort(ActorSystem<?> system, HttpSettings http, ConnectionTable
         RateLimitedLogger refusals = new RateLimitedLogger("io.balsa.http.HttpServer");
         Credentials credentials =
                 new Credentials(CredentialFiles.of(system.classicSystem()).keys(), refusals);
-        AdmittedConnections admitted = new AdmittedConnections(system.classicSystem(), refusals);
+        AdmittedConnections admitted = new AdmittedConnections(system.classicSystem(), credentials, refusals);
         Supplier<SSLEngine> engines = () -> {
             SSLEngine engine = credentials.server();
             engine.setWantClientAuth(true);

@@ -6,12 +6,15 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
+import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
+import io.balsa.tls.ArteryTls;
 import io.balsa.tls.KeyFiles;
 import io.balsa.tls.SharedSecret;
 import io.balsa.tls.TlsSettings;
@@ -65,7 +68,7 @@ final class SharedSecretIT {
     }
 
     @Test
-    void aRotationLosesNoWriteInMainOrInAShard() throws Exception {
+    void aRotationUnderLoadCutsOffOnlyTheHolderOfTheOldSecret() throws Exception {
         start(
                 3,
                 Map.of(
@@ -96,8 +99,7 @@ final class SharedSecretIT {
     void aRemovedSecretKeepsNoConnectionAndResumesNoSession() throws Exception {
         start(1, Map.of());
         SSLContext holder = contextOf(Files.writeString(folder.resolve("kept"), old + next));
-        int peerPort = Integer.parseInt(nodes.endpoint(1).replaceFirst(".*:", ""));
-        try (SSLSocket peer = open(holder, peerPort);
+        try (SSLSocket peer = open(holder, peerPort(1));
                 SSLSocket http = open(holder, nodes.port(1));
                 SSLSocket resumed = askAndReopen(holder, http)) {
             assertThat(resumed.getSession().getCreationTime())
@@ -107,7 +109,7 @@ final class SharedSecretIT {
 
             assertThat(List.of(peer, http, resumed)).allMatch(SharedSecretIT::isClosedByNode);
         }
-        assertThat(isAdmitted(holder, peerPort, false)).isFalse();
+        assertThat(isAdmitted(holder, peerPort(1), false)).isFalse();
         assertThat(isAdmitted(holder, nodes.port(1), true)).isFalse();
         assertThat(isAdmitted(contextOf(file), nodes.port(1), true)).isTrue();
     }
@@ -126,14 +128,26 @@ final class SharedSecretIT {
         }
     }
 
-    /** Returns when a node has closed the connections of the old secret. */
+    /** The witnesses show when each node has closed connections. Those between nodes must stay open. */
     private void removeOldSecret() throws Exception {
-        try (SSLSocket witness =
-                open(contextOf(Files.writeString(folder.resolve("kept"), old + next)), nodes.port(3))) {
-            assertThat(status(witness)).isEqualTo("HTTP/1.1 200");
+        Path kept = Files.writeString(folder.resolve("kept"), old + next);
+        try (LogLines log = new LogLines(ArteryTls.class);
+                Connection stale = Connection.open(List.of(nodes.address(1)), new Target("", ""), settings(kept));
+                SSLSocket first = open(contextOf(kept), peerPort(1));
+                SSLSocket second = open(contextOf(kept), peerPort(2));
+                SSLSocket third = open(contextOf(kept), peerPort(3))) {
+            assertThat(stale.admin().nodes().status(nodes.address(1))).succeedsWithin(Waiting.LIMIT);
+
             rotateTo(next);
-            assertThat(isClosedByNode(witness)).isTrue();
+
+            assertThat(List.of(first, second, third)).allMatch(SharedSecretIT::isClosedByNode);
+            assertThat(stale.admin().nodes().status(nodes.address(1))).failsWithin(Duration.ofSeconds(2));
+            assertThat(log.all()).noneMatch(line -> line.contains("closed a connection of node"));
         }
+    }
+
+    private int peerPort(int node) {
+        return PeerAddress.parse(nodes.address(node)).port();
     }
 
     private static void awaitMore(List<Counting> loads) throws Exception {
@@ -196,6 +210,7 @@ final class SharedSecretIT {
         nodes = new Nodes(folder.resolve("data"), count, more);
         nodes.set(SharedSecret.SETTING, file.toString());
         nodes.set(RELOAD, RELOAD_AFTER);
+        nodes.set("raft.tls.handshake-timeout", "25 s");
         nodes.start(IntStream.rangeClosed(1, count).toArray());
         SSLContext holder = contextOf(file);
         Waiting.await("HTTPS is served", () -> IntStream.rangeClosed(1, count)
