@@ -241,10 +241,14 @@ final class ScheduledBackupIT {
         SharedSecret.createIfMissing(folder.resolve("node.secret"));
         Files.copy(folder.resolve("node.secret"), folder.resolve("shop.secret"));
         return Map.of(
-                "raft.cluster-id", "shop",
-                "raft.shards.accounts.count", 1,
-                "raft.shards.accounts.state-machine", KeyValueMachine.class.getName(),
-                "raft.tls.secret-file", folder.resolve("node.secret").toString());
+                "raft.cluster-id",
+                "shop",
+                "raft.shards.accounts.count",
+                1,
+                "raft.shards.accounts.state-machine",
+                KeyValueMachine.class.getName(),
+                "raft.tls.secret-file",
+                folder.resolve("node.secret").toString());
     }
 
     /** Runs the command of {@code balsa-backup@shop} with the real client. */
