@@ -171,7 +171,7 @@ final class SingleNode {
                 "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook",
                 "off");
         return ConfigFactory.parseMap(own, "the single node of the journal")
-                .withFallback(application.withOnlyPath("raft"))
+                .withFallback(application.withOnlyPath("raft").withoutPath("raft.tls"))
                 .withFallback(application.getConfig("raft.extension").withOnlyPath("pekko"));
     }
 

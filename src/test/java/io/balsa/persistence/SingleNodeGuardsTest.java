@@ -86,7 +86,7 @@ final class SingleNodeGuardsTest {
     @Test
     @Tag("long")
     void onlyToolsThatCanReadItsFolderReachIt(@TempDir Path folder) throws IOException {
-        ActorSystem<Void> system = Applications.start(folder, "");
+        ActorSystem<Void> system = Applications.start(folder, "raft.tls { enabled = off, trust-store = unused.pem }");
         try {
             ClassicEntity.recover(system, "cart").persist("tea");
             String address = "127.0.0.1:"
