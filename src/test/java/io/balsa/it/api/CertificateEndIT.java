@@ -62,7 +62,7 @@ final class CertificateEndIT {
     private Raft start(Path keys) throws IOException {
         String settings = """
                 raft { cluster-id = ends, node-id = n1, data-dir = "%s", peers.n1 = "127.0.0.1:%s", warmup = off
-                  http { embedded = on, port = %s }
+                  http { embedded = on, port = %s, protect-reads = off }
                   tls { enabled = on, reload-interval = 100 ms, key-store = "%s", trust-store = "%s" }
                   tls.password-file = "%s" }
                 """.formatted(
