@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** The list of admin requests is complete for both transports. {@code FrameFormatTest} holds its bytes. */
 final class AdminQuestionTest {
     private static final AdminQuestion LOG = new AdminQuestion.Log(1, 2);
-    private static final AdminQuestion BACKUP = new AdminQuestion.Backup(3, 4, false);
+    private static final AdminQuestion BACKUP = new AdminQuestion.Backup(3, 4, true);
     private static final AdminQuestion PURGE = new AdminQuestion.Purge(6);
     private static final AdminQuestion SKIP = new AdminQuestion.Skip(5);
     private static final AdminQuestion TRANSFER = new AdminQuestion.Transfer(Optional.empty());

@@ -9,9 +9,13 @@ import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A backup begins like a linearizable read. One with deleted data needs no state machine. */
 final class BackupIndexTest {
@@ -66,19 +70,26 @@ final class BackupIndexTest {
                 .containsExactly(2L);
     }
 
-    @Test
-    void aLeaderWithAFullDiskSendsOnlyABackupWithDeletedData() {
+    static Stream<Arguments> obstacles() {
+        return Stream.of(
+                Arguments.of(new Local.StoreFull(true), "its disk is full"),
+                Arguments.of(new Local.Blocked(2, "it throws", Optional.empty()), "fails on a command"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("obstacles")
+    void aLeaderThatCanTakeNoSnapshotSendsOnlyABackupWithDeletedData(Local.Finding obstacle, String reason) {
         server.lead();
         server.awaitDurable();
         acknowledge(0);
-        server.tell(new Local.StoreFull(true));
+        server.tell(obstacle);
         withDeletedData = Optional.empty();
         ask(0);
         acknowledge(Long.MAX_VALUE);
         assertThat(answer().bytes()).isEmpty();
 
         ask(1);
-        assertThat(answer().refusal().orElseThrow()).contains("its disk is full", "--with-deleted-data");
+        assertThat(answer().refusal().orElseThrow()).contains(reason, "--with-deleted-data");
 
         withDeletedData = Optional.of(true);
         ask(0);

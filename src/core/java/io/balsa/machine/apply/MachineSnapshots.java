@@ -154,8 +154,18 @@ final class MachineSnapshots {
                 .ifPresent(typed -> trials.put(name, typed.captureReadBack())));
         return Interrupts.clearing(out -> {
             trials.forEach((name, trial) -> trial.get().ifPresent(loss -> refuse(name, loss)));
-            part.write(out);
+            writeIfSupported(part, out);
         });
+    }
+
+    /** A state machine without snapshots fails only the snapshot, so that a backup cannot stop its node. */
+    private static void writeIfSupported(SnapshotPart part, OutputStream out) throws IOException {
+        try {
+            part.write(out);
+        } catch (UnsupportedOperationException unsupported) {
+            throw new UnreadableStateException("a state machine does not support snapshots, so the log grows until"
+                    + " its method snapshot is implemented (" + unsupported + ")");
+        }
     }
 
     private void refuse(String name, String loss) {

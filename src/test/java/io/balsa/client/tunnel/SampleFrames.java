@@ -42,7 +42,6 @@ public final class SampleFrames implements TunnelReader.Receiver {
                 Stream.of(
                         new AdminQuestion.Log(1, 2),
                         new AdminQuestion.Backup(3, 4, false),
-                        new AdminQuestion.Backup(3, 4, true),
                         new AdminQuestion.Skip(5),
                         new AdminQuestion.Transfer(Optional.of("n2")),
                         new AdminQuestion.ChangeMembers(members)));

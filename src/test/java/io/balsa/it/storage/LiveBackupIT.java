@@ -12,7 +12,10 @@ import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
+import io.balsa.machine.StateMachine;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +93,44 @@ final class LiveBackupIT {
                 .contains(deletedValue);
         try (Connection client = nodes.connect(ClientKind.ACTOR, 1)) {
             assertThat(Waiting.join(client.subscribe(1).next(Waiting.LIMIT))).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aStateMachineWithoutSnapshotsIsSavedOnlyWithDeletedDataAndItsNodeGoesOn() throws Exception {
+        nodes = new Nodes(folder, 1, Map.of());
+        nodes.start(1, Map.of(), NamedMachines.of(new KeyValueMachine()).with("plain", new WithoutSnapshots()));
+        nodes.awaitReady(1);
+        nodes.awaitNewestFormats();
+
+        HttpCaller.Answer refused = nodes.get(1, "/api/v1/backup");
+
+        assertThat(refused.status()).isEqualTo(503);
+        assertThat(refused.text()).contains("does not support snapshots", "withDeletedData=true");
+        assertThat(nodes.put(1, KEYS + "kept", live).status()).isEqualTo(201);
+        assertThat(latin(nodes.get(1, "/api/v1/backup?withDeletedData=true").body()))
+                .contains(live);
+    }
+
+    private static final class WithoutSnapshots implements StateMachine {
+        @Override
+        public byte[] apply(long index, byte[] command) {
+            return command;
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return query;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void restore(InputStream in) {
+            throw new UnsupportedOperationException();
         }
     }
 
