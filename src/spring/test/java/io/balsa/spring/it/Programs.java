@@ -98,6 +98,18 @@ final class Programs implements AutoCloseable {
      */
     Process start(String name, Map<String, String> variables, List<String> launch, String... properties)
             throws IOException {
+        List<String> command = java(launch);
+        Stream.of(properties).map(property -> "--" + property).forEach(command::add);
+        return start(name, command, variables);
+    }
+
+    /** Starts a command through another one, such as {@code unshare}. */
+    Process run(String name, List<String> through, List<String> command) throws IOException {
+        return start(name, Stream.concat(through.stream(), command.stream()).toList(), Map.of());
+    }
+
+    /** Returns the command for a JVM with these arguments. The caller may add more. */
+    static List<String> java(List<String> launch) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -107,7 +119,10 @@ final class Programs implements AutoCloseable {
                 "-XX:C1MaxInlineLevel=2",
                 "-XX:TieredStopAtLevel=1"));
         command.addAll(launch);
-        Stream.of(properties).map(property -> "--" + property).forEach(command::add);
+        return command;
+    }
+
+    private Process start(String name, List<String> command, Map<String, String> variables) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
