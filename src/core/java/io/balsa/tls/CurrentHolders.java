@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
@@ -39,7 +40,7 @@ final class CurrentHolders {
     }
 
     /** @param over closes the socket, so that a silent process keeps no thread */
-    private void ask(InetSocketAddress address, CompletableFuture<Void> over) {
+    private void ask(InetSocketAddress address, CompletionStage<Void> over) {
         Socket socket = new Socket(Proxy.NO_PROXY);
         over.thenRun(() -> close(socket));
         try {
