@@ -138,12 +138,15 @@ final class SnapshotRetention {
         return obsolete;
     }
 
+    /** Returns whether no newer snapshot is there, or has begun to arrive. */
+    boolean isNewest(EntryId last, List<EntryId> all) {
+        return all.indexOf(last) == 0 && arriving <= last.index();
+    }
+
     /** See {@link SnapshotStore#keepOnly}. */
-    Optional<String> keepOnly(EntryId last, List<EntryId> all) throws IOException {
+    Optional<String> keepOnly(SnapshotFile newest) throws IOException {
+        EntryId last = newest.snapshot().last();
         passed(last.index());
-        if (!all.get(0).equals(last) || arriving > last.index()) {
-            return Optional.of("it is receiving a snapshot; try again when it has caught up");
-        }
         transfers.keySet().retainAll(List.of(last));
         for (String plain : disk.list(SnapshotFile.FOLDER)) {
             String name = SnapshotFile.FOLDER + "/" + plain;
@@ -155,23 +158,22 @@ final class SnapshotRetention {
         }
         disk.forceDir(SnapshotFile.FOLDER);
         if (!pool.isEmpty()) {
-            sweep(List.of(SnapshotFile.describe(disk, SnapshotFile.name(last))));
+            sweep(List.of(newest));
             pool.force();
-            forceEngineFolders();
+            forceIfPresent("store/work");
+            forceIfPresent("store/checkpoint");
         }
         return open.stream().anyMatch(read -> !read.snapshot().last().equals(last))
                 ? Optional.of("a backup or a follower is reading an older snapshot; try again when that has ended")
                 : Optional.empty();
     }
 
-    /** Nothing else makes a deletion in these folders durable. Only a server with state on disk has them. */
-    private void forceEngineFolders() throws IOException {
-        for (String folder : List.of("store/work", "store/checkpoint")) {
-            try {
-                disk.forceDir(folder);
-            } catch (NoSuchFileException missing) {
-                continue; // it has no file either
-            }
+    /** Nothing else makes a deletion in the engine's folders durable. */
+    private void forceIfPresent(String folder) throws IOException {
+        try {
+            disk.forceDir(folder);
+        } catch (NoSuchFileException missing) {
+            return; // it has no file either
         }
     }
 

@@ -408,14 +408,15 @@ public final class SnapshotStore {
      *
      * @return why other snapshots or their files are left, for operators
      */
-    public Optional<String> keepOnly(EntryId last) {
+    public synchronized Optional<String> keepOnly(EntryId last) {
         try {
-            attempt("check a snapshot", () -> verified(SnapshotFile.name(last), last));
+            return attempt(
+                    "delete old snapshots",
+                    () -> retention.isNewest(last, ids())
+                            ? retention.keepOnly(verified(last))
+                            : Optional.of("it is receiving a snapshot; try again when it has caught up"));
         } catch (CorruptionException damage) {
             return Optional.of("its new snapshot is damaged; check its disk: " + damage.getMessage());
-        }
-        synchronized (this) {
-            return attempt("delete old snapshots", () -> retention.keepOnly(last, ids()));
         }
     }
 

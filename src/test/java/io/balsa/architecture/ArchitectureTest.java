@@ -85,7 +85,9 @@ final class ArchitectureTest {
                             "tls",
                             "transport",
                             "measure")),
-            Map.entry("role.replica", List.of("role", "machine", "measure", "storage", "store", "protocol", "config")),
+            Map.entry(
+                    "role.replica",
+                    List.of("role", "journal", "machine", "measure", "storage", "store", "protocol", "config")),
             Map.entry("role.discovery", List.of("role", "storage", "protocol", "config")),
             Map.entry("machine.codec", List.of("storage")),
             Map.entry("client", List.of("protocol", "config", "tls", "transport", "lock", "startup")),

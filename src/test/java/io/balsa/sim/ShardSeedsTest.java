@@ -97,7 +97,9 @@ final class ShardSeedsTest {
     @MethodSource("seeds")
     void purgingShardsLoseNothingWhenAllPowerFails(long seed) {
         Run run = new Run(seed, 4, new ShardSet("accounts", 3, 3), SMALL_FILES);
-        run.cluster.nodes().forEach(node -> node.purgeWithin(Duration.ofMillis(200L << seed % 3), SMALL_FILES, false));
+        run.cluster
+                .nodes()
+                .forEach(node -> node.purgeWithin(Duration.ofMillis(200L << (seed % 3)), SMALL_FILES, false));
         run.cutAllPower();
         assertThat(run.cluster.nodes())
                 .allMatch(node -> node.folder(SimEnvironment.GROUP).exists("purged"));

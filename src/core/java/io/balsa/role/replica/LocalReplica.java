@@ -329,8 +329,8 @@ public final class LocalReplica implements Replica {
     }
 
     AdminReply purge(AdminRequest.Purge request) {
-        AdminReply.Begun answer = poison.isBlocked()
-                ? Answers.refused(request, "its state machine fails on a command; run client.sh diagnose")
+        AdminReply.Begun answer = poison.isBlocked() || node.hasLostFolder()
+                ? Answers.refused(request, "it is blocked by a command, or has lost its folder; run client.sh diagnose")
                 : purge.request(request, placement::alarms);
         if (answer.index() > 0) {
             greet.run();

@@ -146,7 +146,7 @@ final class Purge {
 
     void tick() {
         schedule.tick();
-        if (untilWork() == 0) {
+        if (untilWork() == 0 && !node.hasLostFolder()) { // the open files may be the only copy
             obstacle = Optional.empty();
             proceed();
         }
@@ -186,7 +186,11 @@ final class Purge {
         if (done.run() != run) {
             return;
         }
-        if (done.obstacle().isPresent()) {
+        if (step == Step.OLD_SNAPSHOTS
+                && done.index() < node.logCompaction().last().index()
+                && done.obstacle().isPresent()) {
+            takeSnapshot(); // a newer one was published in the meantime
+        } else if (done.obstacle().isPresent()) {
             step = Step.NONE;
             fail(done.obstacle().get());
         } else if (step == Step.STATE && isWhole) {

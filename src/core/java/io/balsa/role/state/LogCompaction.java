@@ -60,7 +60,7 @@ public final class LogCompaction {
         }
         waiting.removeIf(request::equals); // a repeated request
         waiting.add(request);
-        if (!node.settings().replica().purgeWithin().isZero()) {
+        if (!node.settings().replica().purgeWithin().isZero() && !node.hasLostFolder()) {
             dropCoveredLog();
         }
         workers.applier().tell(new Applier.TakeSnapshot());
