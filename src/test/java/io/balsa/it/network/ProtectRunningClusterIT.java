@@ -9,6 +9,7 @@ import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Version;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.released.Release;
 import io.balsa.tls.SharedSecret;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class ProtectRunningClusterIT {
         try (Connection holder = nodes.connect(ConfigFactory.parseMap(Map.of(SharedSecret.SETTING, secret.toString()))
                 .withFallback(Timeouts.client()))) {
             KeyValueClient store = new KeyValueClient(holder);
-            store.put("protected", "yes");
+            Waiting.served(() -> store.startPut("protected", "yes"));
             for (String id : nodes.ids()) {
                 assertThat(store.get(id)).contains("stopped");
             }
