@@ -8,6 +8,7 @@ import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.tls.SharedSecret;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,11 +37,9 @@ final class ClientJarIT {
             } catch (IllegalArgumentException refused) {
                 System.out.println(refused.getMessage());
             }
-            var secret = java.nio.file.Path.of("SECRET");
-            io.balsa.tls.SharedSecret.createIfMissing(secret);
             try {
                 Connection.open(com.typesafe.config.ConfigFactory.parseMap(java.util.Map.of(
-                        "raft.client.endpoints", "https://127.0.0.1:1", "raft.tls.secret-file", secret.toString())));
+                        "raft.client.endpoints", "https://127.0.0.1:1", "raft.tls.secret-file", "SECRET")));
             } catch (io.balsa.config.BadConfigException refused) {
                 System.out.println(refused.getMessage());
             }
@@ -52,6 +51,7 @@ final class ClientJarIT {
     @Test
     void theProgramOfTheManualRunsWithFiveJars() throws Exception {
         int port = Ports.free();
+        SharedSecret.createIfMissing(folder.resolve("secret"));
         String program = firstProgram("src/site/markdown/client.md", port)
                 .replace("System.out", MORE + "System.out")
                 .replace("SECRET", folder.resolve("secret").toString());
