@@ -22,6 +22,15 @@ create() {
     sync $folder/* $folder
 }
 
+# Each node of compose.yml has its own /data. With a secret of its own, it would never reach the others.
+if [ "${1:-}" = deploy/compose.conf ] && [ ! -s $folder/secret ] && ! mountpoint -q $folder; then
+    cat >&2 <<END
+the nodes must share a secret, but $folder is not a volume
+hint: in compose.yml, add "credentials:$folder" to the volumes of each node, and "credentials:" to the volumes at its end
+END
+    exit 6
+fi
+
 case ${1:-} in
     deploy/container.conf | deploy/compose.conf | deploy/replicas.conf)
         (create >/dev/null)

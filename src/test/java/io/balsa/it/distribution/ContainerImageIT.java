@@ -87,7 +87,7 @@ final class ContainerImageIT {
         Files.createSymbolicLink(root.resolve("opt/balsa/bin"), CONTEXT.resolve("bin"));
         copyConfiguration();
         String start = String.join(" ", command(instructions("ENTRYPOINT").get(0)))
-                + " deploy/compose.conf --version >/dev/null && cat credentials/* | cksum";
+                + " deploy/replicas.conf --version >/dev/null && cat credentials/* | cksum";
 
         List<String> seen = inData("for node in 1 2 3; do (%s) & done; wait; %s".formatted(start, start))
                 .lines()
@@ -96,6 +96,19 @@ final class ContainerImageIT {
         assertThat(seen).hasSize(4).containsOnly(seen.get(0));
         assertThat(Files.getPosixFilePermissions(inRoot("/data/credentials/secret")))
                 .containsOnly(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+    }
+
+    @Test
+    void aNodeOfComposeRefusesToCreateASecretThatTheOthersCannotSee() throws Exception {
+        Path credentials = Files.createDirectories(inRoot("/data/credentials"));
+        copyConfiguration();
+
+        Shell.Result ran =
+                Shell.run("sh", inRoot("/opt/balsa/conf/deploy/entrypoint.sh").toString(), "deploy/compose.conf");
+
+        assertThat(ran.code()).isEqualTo(6);
+        assertThat(ran.err()).contains("add \"credentials:" + credentials + "\"");
+        assertThat(credentials).isEmptyDirectory();
     }
 
     @Test
