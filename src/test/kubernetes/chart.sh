@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the Helm chart without a cluster: src/test/kubernetes/chart.sh [--write]. It needs helm.
-# With --write it first generates conf/deploy/statefulset.yml from the chart, and the chart's copy of the alerts.
+# With --write it first generates conf/deploy/statefulset.yml from the chart and secret-job.yml, and the chart's alerts.
 # If the distribution has been built, a node also reads the configuration that the chart gives it.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -16,11 +16,11 @@ command -v helm >/dev/null || fail "helm is not installed"
 generate() {
     cat <<'END'
 # Kubernetes: three nodes with a disk each, for any namespace. Generated from the Helm chart in chart/, which has more.
-# The pods wait until you have created their secret:
-#   openssl rand -hex 32 | kubectl create secret generic balsa-secret --from-file secret=/dev/stdin
-# The page kubernetes.md of the manual says how to connect, and has the other tasks.
+# A Job creates their secret unless it exists. For two minutes, kubectl logs job/balsa-secret then says how to connect.
+# The page kubernetes.md of the manual has the other tasks.
 END
     render | sed -e 1d -e '/^# Source: /d' -e '/^$/d'
+    sed "s|IMAGE|$(sed -n 's/^image: //p' $chart/values.yaml)|" src/test/kubernetes/secret-job.yml
 }
 
 # has TEXT...: the manifests in $work/all contain each of these.
@@ -166,6 +166,8 @@ ready_pod() {
     seeing "$work/running"
     refused replicas=3 'from none to secret'
     refused replicas=3 'kubectl delete statefulset -n default balsa'
+    refused replicas=3 'upgrade the value image in the same step'
+    refused replicas=3 'A rollback needs the same kubectl delete'
     render --set anybodyOnTheNetworkMayDoAnything=true >/dev/null
     rm "$chart/StatefulSet-balsa"
     render >/dev/null

@@ -272,18 +272,22 @@ has_kept() { [ "$(in_pod balsa-2 -o text --timeout 120s get kept)" = yes ] || fa
 
 # From the manifest of release 1.0.0, which has no TLS, to the present one, and on to the chart.
 step_manifest() {
-    local ns=$ns-manifest work=$work-manifest ask='in_pod balsa-0'
+    local ns=$ns-manifest work=$work-manifest ask='in_pod balsa-0' secret
     begin_namespace </dev/null
     git show $old_release:conf/deploy/statefulset.yml | sed "s|balsa:1.0.0|$released|" | k apply -f - >/dev/null
     settle 3
     keep
     sed "s|$default_image|$image|" conf/deploy/statefulset.yml >"$work/manifest"
     ! k apply -f "$work/manifest" >/dev/null 2>&1 || fail "a rollout would mix pods with and without the secret"
-    create_shared_secret
     k delete statefulset balsa --cascade=foreground >/dev/null
     k apply -f "$work/manifest" >/dev/null
     settle 3
     has_kept
+    secret=$(field secret/balsa-secret .data.secret)
+    k wait job balsa-secret --for delete --timeout ${limit}s >/dev/null
+    k apply -f "$work/manifest" >/dev/null
+    await_job balsa-secret Complete
+    is secret/balsa-secret .data.secret "$secret" || fail "the secret has changed"
     k delete -f conf/deploy/statefulset.yml >/dev/null
     k wait pod --selector app=balsa --for delete --timeout ${limit}s >/dev/null
     apply

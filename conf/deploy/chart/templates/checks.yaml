@@ -65,6 +65,6 @@
 {{- $gets := include "balsa.secret" $ | empty | ternary (include "balsa.tls" $ | empty | ternary "none" "certificates") "secret" }}
 {{- if and $selector (ne $has $gets) }}
 {{- $keep := eq $has "none" | ternary "set anybodyOnTheNetworkMayDoAnything=true" "keep your values, as with --reuse-values" }}
-{{- fail (printf "the protection would change from %s to %s, and such nodes cannot talk to each other. To change it, with a pause of about a minute, run: kubectl delete statefulset -n %s %s --cascade=foreground. Then repeat this command; the volumes stay, and clients need new credentials. To upgrade without that change, %s" $has $gets $namespace $name $keep) }}
+{{- fail (printf "the protection would change from %s to %s, and such nodes cannot talk to each other. To change it, with a pause of about a minute, run: kubectl delete statefulset -n %s %s --cascade=foreground. Then repeat this command; the volumes stay, and clients need new credentials. A rollback needs the same kubectl delete. To upgrade without that change, %s. In both cases, upgrade the value image in the same step if it is 1.3.0 or older, because such nodes refuse the new settings" $has $gets $namespace $name $keep) }}
 {{- end }}
 {{- end }}
