@@ -87,7 +87,12 @@ final class PurgeTest {
         cluster.nodes().get(0).folder(MAIN).put("snapshot/received.draft", bytes(VALUE));
         assertThat(filesWith(VALUE)).anyMatch(file -> file.endsWith(".old"));
 
-        purge(MAIN);
+        long index = lastIndex(MAIN) + 1;
+        await(() -> {
+            long purged = purged(MAIN, index);
+            assertThat(answers.toString()).as("the first attempt succeeds").doesNotContain("REFUSED");
+            return purged == 3;
+        });
 
         assertThat(filesWith("private-")).isEmpty();
     }
