@@ -133,6 +133,9 @@ public final class SharedSecret {
         try {
             return TextFile.lines(file.read());
         } catch (NoSuchFileException absent) {
+            if (decode(file.path().toString().strip()).length > 0) {
+                throw new UnusableFileException(SETTING, "***", "is a secret; name the file that holds it instead");
+            }
             throw file.unusable("is not there; copy the file of the cluster here. For a new cluster, " + MAKE);
         } catch (IOException unread) {
             throw file.unreadable(unread);

@@ -75,6 +75,14 @@ final class SharedSecretTest {
                 .hasMessageNotContainingAny(weak, OLD);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {OLD, NEW})
+    void aSecretInPlaceOfItsFileIsNotShown(String secret) {
+        assertThatThrownBy(() -> KeyFiles.read(files(Path.of(secret))))
+                .hasMessageContaining("name the file that holds it")
+                .hasMessageNotContaining(secret.substring(0, 16));
+    }
+
     @Test
     void aFileWithoutASecretNamesTheNextStep() throws IOException {
         Path file = folder.resolve("secret");
