@@ -120,7 +120,7 @@ final class RedoClient {
 
     /** See {@link RedoWriter.Erase}. */
     void erase(Consumer<Optional<String>> then) {
-        redo.writer().tell(new RedoWriter.Erase(then));
+        redo.erase(then);
     }
 
     void onAdmitted(RedoMark mark) {

@@ -34,6 +34,7 @@ public final class LocalShards {
     private final Map<String, HistoryTag.Claim> positions = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> firstPoison = new CompletableFuture<>();
     private final KeptFolders keptFolders = new KeptFolders();
+    private final Map<String, String> leftovers = new ConcurrentSkipListMap<>();
     private final NodeNews news = new NodeNews();
     private final Map<Resource, NodeQuota> quotas = new EnumMap<>(Resource.class);
 
@@ -144,6 +145,11 @@ public final class LocalShards {
 
     NodeNews news() {
         return news;
+    }
+
+    /** Returns, for each shard that has left this node, why its entries may still be in the node's files. */
+    Map<String, String> leftovers() {
+        return leftovers;
     }
 
     KeptFolders keptFolders() {

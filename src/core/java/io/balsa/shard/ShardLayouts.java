@@ -177,6 +177,11 @@ final class ShardLayouts implements Placement {
     }
 
     @Override
+    public Optional<String> leftover() {
+        return host.shards().leftovers().values().stream().findFirst();
+    }
+
+    @Override
     public List<Alarm> alarms() {
         return alarms;
     }

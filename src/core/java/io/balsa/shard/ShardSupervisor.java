@@ -10,6 +10,7 @@ import io.balsa.shard.FormerReplica.Fate;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
 import io.balsa.threads.ActorLog;
+import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -183,6 +184,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
     private Behavior<Command> leave(ShardReport leader, LocalShard own) {
         fate = own.fate();
         if (fate != Fate.STAY) {
+            noteLeaving();
             server.ifPresent(getContext()::stop);
             pause();
         } else if (++roundsKept == ROUNDS_BEFORE_WARNING) {
@@ -200,6 +202,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         Optional<LocalShard> own = local();
         fate = Fate.DELETE;
         mayDelete = () -> set.withData() || own.filter(LocalShard::isEmpty).isPresent();
+        noteLeaving();
         if (server.isEmpty()) {
             return removeFolder();
         }
@@ -217,12 +220,28 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                 servers.disks().setAside(group);
                 servers.stored().warnOfKeptFolders(group);
             }
+            redo.erase(this::onErased);
             host.tell(new Left(group));
             return Behaviors.stopped();
         } catch (IOException | UncheckedIOException failed) {
             log.warn("The folder cannot be removed yet, so the shard cannot come back here: {}", failed.toString());
             timers.startSingleTimer(Step.REMOVE, Duration.ofMinutes(1));
             return this;
+        }
+    }
+
+    private void noteLeaving() {
+        servers.shards().leftovers().put(group, "it is still removing its replica of " + group + "; try again");
+    }
+
+    /** Runs on the thread of the redo log, after this actor has ended, so it uses no state of the actor. */
+    private void onErased(Optional<String> obstacle) {
+        if (obstacle.isEmpty()) {
+            servers.shards().leftovers().remove(group);
+        } else {
+            String reason = "its redo log keeps entries of " + group + " until the node restarts: " + obstacle.get();
+            servers.shards().leftovers().put(group, reason);
+            QueuedLogger.of(ShardSupervisor.class).warn("This node still has deleted data, because {}", reason);
         }
     }
 

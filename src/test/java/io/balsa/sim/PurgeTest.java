@@ -121,6 +121,23 @@ final class PurgeTest {
         assertThat(filesWith("private-")).isEmpty();
     }
 
+    /** No purge of the shard runs on a node that it has left. */
+    @Test
+    void aShardThatLeavesANodeLeavesNothingInItsRedoLog() {
+        start(Duration.ZERO, false);
+        put(SHARD, KEY, VALUE);
+        assertThat(filesWith(VALUE)).anyMatch(file -> file.endsWith("redo.log"));
+        cluster.expectRemoval();
+
+        await(() -> {
+            ask(MAIN, new AdminQuestion.RemoveShards(SET.name(), true, false), AdminReply.class);
+            return cluster.nodes().stream().allMatch(node -> node.storedShards().isEmpty());
+        });
+        purge(MAIN);
+
+        assertThat(filesWith("private-")).isEmpty();
+    }
+
     @Test
     void aRedoLogThatWasSetAsideIsNamedAndKept() {
         start(Duration.ZERO, false);

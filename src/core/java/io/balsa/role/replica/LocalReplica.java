@@ -331,7 +331,7 @@ public final class LocalReplica implements Replica {
     AdminReply purge(AdminRequest.Purge request) {
         AdminReply.Begun answer = poison.isBlocked() || node.hasLostFolder()
                 ? Answers.refused(request, "it is blocked by a command, or has lost its folder; run client.sh diagnose")
-                : purge.request(request, placement::alarms);
+                : purge.request(request, placement);
         if (answer.index() > 0) {
             greet.run();
         }

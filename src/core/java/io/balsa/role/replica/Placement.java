@@ -82,6 +82,11 @@ public interface Placement {
         return Optional.of(List.of());
     }
 
+    /** Returns why this node may still have entries of a shard that has left it, which no purge of that shard sees. */
+    default Optional<String> leftover() {
+        return Optional.empty();
+    }
+
     default List<Alarm> alarms() {
         return List.of();
     }

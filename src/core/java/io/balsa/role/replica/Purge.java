@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Removes deleted and overwritten data from all files of this server, in any role. Each step leaves a folder that
@@ -77,7 +76,7 @@ final class Purge {
     }
 
     /** Begins the purge that an operator asks for, and says how far it is. */
-    Begun request(AdminRequest.Purge request, Supplier<List<Alarm>> alarms) {
+    Begun request(AdminRequest.Purge request, Placement placement) {
         if (request.index() > node.log().last().index() + 1) {
             return underWay(request, 0);
         }
@@ -89,7 +88,8 @@ final class Purge {
         }
         tick();
         if (schedule.isPurged(request.index())) {
-            return keptFiles(alarms.get())
+            return keptFiles(placement.alarms())
+                    .or(placement::leftover)
                     .map(kept -> Answers.refused(request, kept))
                     .orElseGet(() -> Answers.begun(request, begun));
         }
