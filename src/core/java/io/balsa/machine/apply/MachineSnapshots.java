@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -113,8 +114,10 @@ final class MachineSnapshots {
             return;
         }
         inProgress = true;
+        boolean isOptional = !policy.isDue();
+        UnaryOperator<SnapshotPart> guard = part -> isOptional ? new OptionalSnapshot(part, context.log()) : part;
         policy.cover(next.get().last());
-        write(next.get());
+        write(next.get(), guard);
     }
 
     /**
@@ -132,18 +135,29 @@ final class MachineSnapshots {
                 : "this node is getting past a skipped command; try again in a moment";
     }
 
-    private void write(Snapshot snapshot) {
+    private void write(Snapshot snapshot, UnaryOperator<SnapshotPart> guard) {
         SnapshotPart frozenSessions = sessions.freeze();
         Optional<Checkpoint> checkpoint = store.checkpoint();
         if (machine.freezable().isPresent()) {
-            Consumer<OutputStream> frozen =
-                    Interrupts.clearedAfter(machine.freezable().get()::freeze);
-            SnapshotPart later = afterReadBack(frozen::accept);
+            SnapshotPart later = guard.apply(afterReadBack(freeze()));
             parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, later, checkpoint));
         } else {
-            SnapshotPart now = afterReadBack(machine.code()::snapshot);
+            SnapshotPart now = guard.apply(afterReadBack(machine.code()::snapshot));
             SnapshotWriter.Write write = new SnapshotWriter.Write(snapshot, frozenSessions, now, checkpoint);
             SnapshotWriter.writeHere(parts.store(), write, parts.writer()).ifPresent(raft::tell);
+        }
+    }
+
+    /** A failure is thrown when the part is written, where the draft and the checkpoint are cleaned up. */
+    private SnapshotPart freeze() {
+        try {
+            Consumer<OutputStream> frozen =
+                    Interrupts.clearedAfter(machine.freezable().orElseThrow()::freeze);
+            return frozen::accept;
+        } catch (Throwable failure) {
+            return out -> {
+                throw failure;
+            };
         }
     }
 
