@@ -137,7 +137,7 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     public record SaveMark(Storage storage, PurgeMark mark) implements Command {}
 
     /** The file for a new segment is ready, if there was room. */
-    record Prepared(Optional<Long> purge) implements Command {}
+    record Prepared(Optional<Long> purge, Optional<String> obstacle) implements Command {}
 
     /** The redo log takes this journal's entries once its folder has this mark. */
     record Admitted(RedoMark mark) implements Command {}
@@ -292,16 +292,25 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
 
     private Behavior<Command> onPrepared(Prepared prepared) {
         onFlush();
-        boolean begun = !full && log.purge().beginSegment();
-        Optional<String> obstacle = begun ? Optional.empty() : Optional.of("its disk is full; free some space");
+        Optional<String> obstacle = prepared.obstacle().or(this::beginSegment);
         prepared.purge()
                 .ifPresent(run -> raft.tell(new Local.PurgeStep(run, log.last().index(), obstacle)));
         return this;
     }
 
+    private Optional<String> beginSegment() {
+        boolean begun = !full && log.purge().beginSegment();
+        return begun ? Optional.empty() : Optional.of("its disk is full; free some space");
+    }
+
     private Behavior<Command> onEndPurge(EndPurge end) {
         onCompact(new Compact(end.covered(), 0));
-        log.purge().deleteDraft();
+        try {
+            log.purge().deleteDraft();
+        } catch (StorageFullException refused) {
+            raft.tell(Local.PurgeStep.failed(end.run(), refused.getMessage()));
+            return this;
+        }
         if (!log.purge().hasDropped(end.index())) {
             raft.tell(Local.PurgeStep.failed(end.run(), "a backup or an election has kept old entries; try again"));
             return this;

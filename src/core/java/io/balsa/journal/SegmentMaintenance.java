@@ -64,15 +64,25 @@ final class SegmentMaintenance {
     }
 
     private static Behavior<Command> prepareNow(SegmentedLog log, PrepareNow prepare) {
-        prepare.purge().ifPresent(any -> log.purge().begin());
-        attempt(log);
-        prepare.replyTo().tell(new Journal.Prepared(prepare.purge()));
+        try {
+            if (prepare.purge().isPresent()) {
+                log.purge().begin(prepare.purge().get());
+            }
+            attempt(log);
+            prepare.replyTo().tell(new Journal.Prepared(prepare.purge(), Optional.empty()));
+        } catch (StorageFullException refused) {
+            prepare.replyTo().tell(new Journal.Prepared(prepare.purge(), Optional.of(refused.getMessage())));
+        }
         return Behaviors.same();
     }
 
     private static Behavior<Command> endPurge(SegmentedLog log, EndPurge end) {
-        log.purge().end();
-        end.replyTo().tell(end.answer());
+        try {
+            log.purge().end(end.answer().run());
+            end.replyTo().tell(end.answer());
+        } catch (StorageFullException refused) {
+            end.replyTo().tell(Local.PurgeStep.failed(end.answer().run(), refused.getMessage()));
+        }
         return Behaviors.same();
     }
 

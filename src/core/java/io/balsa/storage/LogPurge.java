@@ -5,7 +5,8 @@ import io.balsa.InternalApi;
 /**
  * Removes old entries from all files of a log. Dropping their segments is not enough, because the files are reused, and
  * keep their content until it is overwritten. So no file is reused from {@link #begin} to {@link #end}. In between, the
- * caller begins a segment, and drops all earlier ones.
+ * caller begins a segment, and drops all earlier ones. A {@link StorageFullException}, which a lost folder causes too,
+ * ends only the purge.
  */
 @InternalApi
 public final class LogPurge {
@@ -21,8 +22,8 @@ public final class LogPurge {
     }
 
     /** Any thread may call this. */
-    public void begin() {
-        log.attempt("delete old segments", pool::stopReuse);
+    public void begin(long run) throws StorageFullException {
+        log.unlessFull("delete old segments", () -> pool.stopReuse(run));
     }
 
     /** Only the thread that writes the log may call this. Returns false when there is no room for a segment. */
@@ -42,8 +43,8 @@ public final class LogPurge {
     }
 
     /** Deletes what a crash has left of the record of a truncation. Only the thread that writes the log may call it. */
-    public void deleteDraft() {
-        log.attempt("delete a draft", () -> {
+    public void deleteDraft() throws StorageFullException {
+        log.unlessFull("delete a draft", () -> {
             if (disk.exists(Truncation.FILE + ".tmp")) {
                 disk.delete(Truncation.FILE + ".tmp");
                 disk.forceDir(Segment.FOLDER);
@@ -52,11 +53,13 @@ public final class LogPurge {
     }
 
     /** Deletes the files of the dropped segments, durably. Any thread may call this. */
-    public void end() {
-        boolean more = true;
-        while (more) {
-            more = log.removeOneDropped();
-        }
-        pool.resumeReuse();
+    public void end(long run) throws StorageFullException {
+        log.unlessFull("drop a segment", () -> {
+            boolean more = true;
+            while (more) {
+                more = pool.removeOneDropped();
+            }
+        });
+        pool.resumeReuse(run);
     }
 }

@@ -35,7 +35,9 @@ final class SegmentPool {
     private final Deque<Used> used = new ArrayDeque<>();
     private final Queue<Segment> dropped = new ConcurrentLinkedQueue<>();
     private volatile Spare next;
-    private boolean reuses = true;
+
+    /** The run of the purge for which no file is reused; 0 if there is none. */
+    private long stoppedFor;
 
     /**
      * The file of a dropped segment.
@@ -175,7 +177,7 @@ final class SegmentPool {
      * @return whether there are more dropped segments
      */
     synchronized boolean removeOneDropped() throws IOException {
-        Segment segment = dropped.poll();
+        Segment segment = dropped.peek();
         if (segment == null) {
             return false;
         }
@@ -183,6 +185,7 @@ final class SegmentPool {
         if (!isReusable(segment.header().size()) || !keepsForReuse(segment)) {
             disk.delete(segment.name());
         }
+        dropped.remove();
         freeRoom();
         disk.forceDir(Segment.FOLDER);
         return !dropped.isEmpty();
@@ -203,10 +206,11 @@ final class SegmentPool {
     }
 
     /** Deletes all files that have been segments, durably, and keeps no more of them until {@link #resumeReuse}. */
-    synchronized void stopReuse() throws IOException {
-        reuses = false;
+    synchronized void stopReuse(long run) throws IOException {
+        stoppedFor = run;
         while (!used.isEmpty()) {
-            disk.delete(used.remove().name());
+            disk.delete(used.element().name());
+            used.remove();
         }
         if (next != null && next.isUsed()) {
             next.file().close();
@@ -216,8 +220,9 @@ final class SegmentPool {
         disk.forceDir(Segment.FOLDER);
     }
 
-    synchronized void resumeReuse() {
-        reuses = true;
+    /** The end of an abandoned run may come after the next one has begun, and then changes nothing. */
+    synchronized void resumeReuse(long run) {
+        stoppedFor = run == stoppedFor ? 0 : stoppedFor;
     }
 
     /** Closes all dropped segments, whose files were deleted already. */
@@ -281,7 +286,7 @@ final class SegmentPool {
     }
 
     private boolean isReusable(long size) {
-        return reuses && size == options.segmentBytes() && (used.size() + 1L) * size <= options.reuseBytes();
+        return stoppedFor == 0 && size == options.segmentBytes() && (used.size() + 1L) * size <= options.reuseBytes();
     }
 
     private long sizeOf(String name) throws IOException {

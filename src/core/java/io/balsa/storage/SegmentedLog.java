@@ -273,6 +273,8 @@ public final class SegmentedLog {
     public boolean removeOneDropped() {
         try {
             return segmentPool.removeOneDropped();
+        } catch (StorageFullException refused) {
+            return false; // the folder is lost or full; the next compaction tries again
         } catch (IOException e) {
             throw failed("cannot drop a segment", e);
         }
@@ -456,7 +458,7 @@ public final class SegmentedLog {
         }
     }
 
-    void attempt(String what, DiskOperation operation) {
+    private void attempt(String what, DiskOperation operation) {
         try {
             operation.run();
         } catch (IOException e) {
@@ -475,7 +477,7 @@ public final class SegmentedLog {
     }
 
     /** Like {@link #attempt}, but does not count a full disk as a failure. */
-    private void unlessFull(String what, DiskOperation operation) throws StorageFullException {
+    void unlessFull(String what, DiskOperation operation) throws StorageFullException {
         try {
             operation.run();
         } catch (StorageFullException e) {

@@ -410,11 +410,13 @@ public final class SnapshotStore {
      */
     public synchronized Optional<String> keepOnly(EntryId last) {
         try {
-            return attempt(
-                    "delete old snapshots",
-                    () -> retention.isNewest(last, ids())
-                            ? retention.keepOnly(verified(last))
-                            : Optional.of("it is receiving a snapshot; try again when it has caught up"));
+            return retention.isNewest(last, ids())
+                    ? retention.keepOnly(verified(last))
+                    : Optional.of("it is receiving a snapshot; try again when it has caught up");
+        } catch (StorageFullException refused) {
+            return Optional.of(refused.getMessage());
+        } catch (IOException e) {
+            throw new StorageException("cannot delete old snapshots", e);
         } catch (CorruptionException damage) {
             return Optional.of("its new snapshot is damaged; check its disk: " + damage.getMessage());
         }

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.LogCapturingExtension;
@@ -102,6 +103,26 @@ final class RedoWriterTest {
         persistOne();
 
         assertThat(storage.loss()).isPresent();
+    }
+
+    @Test
+    void aLostFolderEndsAPurgeButNotTheJournal() throws IOException {
+        TestProbe<Local> own = KIT.createTestProbe();
+        StorageOptions options = new StorageOptions("demo", "s-1", NodeId.of("n1"), true, SEGMENT, 0, () -> 3);
+        try (Storage lost = Storage.open(new GuardedDisk(new FileDisk(node.resolve("s-1"))), options)) {
+            Stopwatch stopwatch = new Stopwatch(System::nanoTime, new Measures());
+            ActorRef<Journal.Command> purging = KIT.spawn(Journal.ofShard(lost, sync, own.getRef(), LIMIT, stopwatch));
+            Files.delete(node.resolve("s-1/identity.json"));
+
+            for (long run = 1; run <= 2; run++) {
+                purging.tell(new Journal.BeginSegment(Optional.of(run)));
+                assertThat(own.expectMessageClass(Local.PurgeStep.class, LIMIT)
+                                .obstacle()
+                                .orElseThrow())
+                        .contains("the data folder is lost");
+            }
+            KIT.stop(purging, LIMIT);
+        }
     }
 
     @Test

@@ -146,10 +146,21 @@ final class Purge {
 
     void tick() {
         schedule.tick();
-        if (untilWork() == 0 && !node.hasLostFolder()) { // the open files may be the only copy
+        if (untilWork() == 0 && !failsOnLostFolder()) {
             obstacle = Optional.empty();
             proceed();
         }
+    }
+
+    /** The open files of a lost folder may be the only copy, so they stay. */
+    private boolean failsOnLostFolder() {
+        boolean isLost = node.hasLostFolder();
+        if (isLost) {
+            run++;
+            step = Step.NONE;
+            fail("its data folder is lost");
+        }
+        return isLost;
     }
 
     private void proceed() {
@@ -183,7 +194,7 @@ final class Purge {
     }
 
     void onStep(Local.PurgeStep done) {
-        if (done.run() != run) {
+        if (done.run() != run || failsOnLostFolder()) {
             return;
         }
         if (step == Step.OLD_SNAPSHOTS
