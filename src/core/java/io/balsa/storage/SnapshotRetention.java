@@ -146,6 +146,9 @@ final class SnapshotRetention {
     /** See {@link SnapshotStore#keepOnly}. */
     Optional<String> keepOnly(SnapshotFile newest) throws IOException {
         EntryId last = newest.snapshot().last();
+        if (open.stream().anyMatch(read -> !read.snapshot().last().equals(last))) {
+            return Optional.of("a backup or a follower is reading an older snapshot; try again when that has ended");
+        }
         passed(last.index());
         transfers.keySet().retainAll(List.of(last));
         for (String plain : disk.list(SnapshotFile.FOLDER)) {
@@ -163,9 +166,7 @@ final class SnapshotRetention {
             forceIfPresent("store/work");
             forceIfPresent("store/checkpoint");
         }
-        return open.stream().anyMatch(read -> !read.snapshot().last().equals(last))
-                ? Optional.of("a backup or a follower is reading an older snapshot; try again when that has ended")
-                : Optional.empty();
+        return Optional.empty();
     }
 
     /** Nothing else makes a deletion in the engine's folders durable. */

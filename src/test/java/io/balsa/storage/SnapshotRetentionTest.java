@@ -62,6 +62,21 @@ final class SnapshotRetentionTest {
     }
 
     @Test
+    void aPurgeThatABackupHoldsUpCancelsNoTransfer() throws IOException {
+        IncomingSnapshot incoming = follower.store.receive(id(10));
+        leader.send(incoming, 10, 10);
+        try (OpenSnapshot backup = leader.store.openNewest(10).orElseThrow()) {
+            leader.publish(20, 3);
+
+            assertThat(leader.store.keepOnly(id(20))).get().asString().contains("a backup");
+            assertThat(leader.store.ids()).contains(id(10));
+            assertThat(backup.hasNext()).isTrue();
+        }
+        assertThat(leader.store.keepOnly(id(20))).isEmpty();
+        leader.checkOnly(20, 3);
+    }
+
+    @Test
     void aReceivedSnapshotStaysUntilTheApplierHasRestoredANewerOne() throws IOException {
         follower.receive(leader, 10, 100);
         leader.publish(20, 3);

@@ -25,6 +25,9 @@ final class Purge {
     /** A purge that no operator has asked for goes on without a new entry after this time. */
     private static final Duration ENTRY_WAIT = Duration.ofSeconds(5);
 
+    /** A purge that still waits for an entry after this time says so in the log, once. */
+    private static final Duration LONG_WAIT = Duration.ofMinutes(1);
+
     /** The pause after a failure doubles at most this often. */
     private static final int MOST_DOUBLINGS = 6;
 
@@ -40,6 +43,8 @@ final class Purge {
         /** A snapshot covers all older segments. */
         SNAPSHOT,
         OLD_SNAPSHOTS,
+        /** The older snapshots could not be deleted, for instance because a backup reads one. Only that is repeated. */
+        HELD_UP,
         OLD_SEGMENTS
     }
 
@@ -55,6 +60,7 @@ final class Purge {
 
     private Step step = Step.NONE;
     private long run;
+    private long reportedRun;
     private boolean isWhole;
     private long begunAt;
 
@@ -84,6 +90,7 @@ final class Purge {
         if (begun > 0) {
             node.recorder().adminRequested(request, "purge");
             requested = begun;
+            step = step == Step.HELD_UP ? Step.NONE : step;
             obstacle = Optional.empty();
         }
         tick();
@@ -164,12 +171,13 @@ final class Purge {
     }
 
     private void proceed() {
-        if (step == Step.NONE) {
+        if (step == Step.NONE || (step == Step.HELD_UP && !waiters.isEmpty())) {
+            step = Step.NONE;
             begin();
         }
         if (step == Step.ENTRY && (applied.get() >= needed || !node.clock().isWithin(ENTRY_WAIT, begunAt))) {
             compactState();
-        } else if (step == Step.SNAPSHOT) {
+        } else if (step == Step.SNAPSHOT || step == Step.HELD_UP) {
             takeSnapshot();
         }
     }
@@ -202,8 +210,7 @@ final class Purge {
                 && done.obstacle().isPresent()) {
             takeSnapshot(); // a newer one was published in the meantime
         } else if (done.obstacle().isPresent()) {
-            step = Step.NONE;
-            fail(done.obstacle().get());
+            onObstacle(done.obstacle().get());
         } else if (step == Step.STATE && isWhole) {
             step = Step.SEGMENT;
             needed = done.index();
@@ -220,6 +227,16 @@ final class Purge {
         }
     }
 
+    /** Old files that stay are no obstacle to a clean snapshot, so the next run begins at once if one is awaited. */
+    private void onObstacle(String reason) {
+        boolean isCleanUp = step == Step.OLD_SNAPSHOTS || step == Step.OLD_SEGMENTS;
+        // In the end a whole run is repeated, because only a new snapshot replaces a damaged one.
+        step = step == Step.OLD_SNAPSHOTS && failures < MOST_DOUBLINGS ? Step.HELD_UP : Step.NONE;
+        if (!isCleanUp || waiters.isEmpty()) {
+            fail(reason);
+        }
+    }
+
     private void takeSnapshot() {
         if (hasSnapshot()) {
             step = isWhole ? Step.OLD_SNAPSHOTS : Step.NONE;
@@ -233,6 +250,9 @@ final class Purge {
         } else if (!awaitsSnapshot && applied.get() >= needed) {
             awaitsSnapshot = true;
             node.logCompaction().take(this::onSnapshotEnded);
+        } else if (!awaitsSnapshot && reportedRun != run && !node.clock().isWithin(LONG_WAIT, begunAt)) {
+            reportedRun = run;
+            warn("it has not applied entry " + needed + ", which needs a leader and no poison command");
         }
     }
 
@@ -262,8 +282,12 @@ final class Purge {
         obstacle = Optional.of(reason);
         failedAt = node.clock().now();
         failures++;
-        node.logger().warn("{} still has deleted data in its files, because {}", node.id(), reason);
+        warn(reason);
         answer(Long.MAX_VALUE, obstacle);
+    }
+
+    private void warn(String reason) {
+        node.logger().warn("{} still has deleted data in its files, because {}", node.id(), reason);
     }
 
     private void answer(long index, Optional<String> failure) {
