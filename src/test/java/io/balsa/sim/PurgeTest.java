@@ -142,11 +142,15 @@ final class PurgeTest {
     void aRedoLogThatWasSetAsideIsNamedAndKept() {
         start(Duration.ZERO, false);
         cluster.nodes().get(0).folder(ShardedNode.REDO).put("kept-01.log", bytes(VALUE));
+        cluster.nodes().get(0).kill();
+        bootAll();
         long index = lastIndex(MAIN) + 1;
 
         await(() -> purged(MAIN, index) == 2 && answers.toString().contains("main.redo/kept-01.log"));
 
         assertThat(filesWith(VALUE)).hasSize(1);
+        cluster.nodes().get(0).folder(ShardedNode.REDO).remove("kept-01.log");
+        assertThat(purged(MAIN, index)).isEqualTo(3);
     }
 
     @ParameterizedTest

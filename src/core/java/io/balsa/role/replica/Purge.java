@@ -75,10 +75,14 @@ final class Purge {
     private long failedAt;
     private int failures;
 
+    /** Only a start sets a redo log aside, so requests look at the disk only while there is one. */
+    private Optional<String> keptRedoLog;
+
     Purge(Node node, AppliedIndex applied) {
         this.node = node;
         this.applied = applied;
         this.schedule = new PurgeSchedule(node, applied);
+        this.keptRedoLog = node.workers().storage().keptRedoLog();
     }
 
     /** Begins the purge that an operator asks for, and says how far it is. */
@@ -111,15 +115,13 @@ final class Purge {
 
     /** Names files beside the main group's folder that may be the only copy of some entries. */
     private Optional<String> keptFiles(List<Alarm> alarms) {
+        keptRedoLog = keptRedoLog.flatMap(any -> node.workers().storage().keptRedoLog());
         return alarms.stream()
                 .filter(alarm -> alarm.name().equals(Alarm.FOLDER_KEPT))
                 .map(alarm -> alarm.problem() + "; " + alarm.nextStep())
                 .findFirst()
-                .or(() -> node.workers()
-                        .storage()
-                        .keptRedoLog()
-                        .map(file -> file + " in its data folder may have the only copy of some entries;"
-                                + " see shards-recovery.md#the-redo-log"));
+                .or(() -> keptRedoLog.map(file -> file + " in its data folder may have the only copy of some entries;"
+                        + " see shards-recovery.md#the-redo-log"));
     }
 
     /** See {@link io.balsa.role.state.Replica#takeCleanSnapshot}. */
