@@ -305,14 +305,10 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
 
     private Behavior<Command> onEndPurge(EndPurge end) {
         onCompact(new Compact(end.covered(), 0));
-        try {
-            log.purge().deleteDraft();
-        } catch (StorageFullException refused) {
-            raft.tell(Local.PurgeStep.failed(end.run(), refused.getMessage()));
-            return this;
-        }
-        if (!log.purge().hasDropped(end.index())) {
-            raft.tell(Local.PurgeStep.failed(end.run(), "a backup or an election has kept old entries; try again"));
+        Optional<String> kept = log.purge().deleteDraft();
+        if (kept.isPresent() || !log.purge().hasDropped(end.index())) {
+            String reason = kept.orElse("a backup or an election has kept old entries; try again");
+            raft.tell(Local.PurgeStep.failed(end.run(), reason));
             return this;
         }
         Consumer<Optional<String>> finish = obstacle -> maintenance.tell(

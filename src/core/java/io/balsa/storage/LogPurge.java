@@ -1,6 +1,7 @@
 package io.balsa.storage;
 
 import io.balsa.InternalApi;
+import java.util.Optional;
 
 /**
  * Removes old entries from all files of a log. Dropping their segments is not enough, because the files are reused, and
@@ -42,14 +43,23 @@ public final class LogPurge {
                 && log.segments().stream().noneMatch(segment -> segment.header().reused());
     }
 
-    /** Deletes what a crash has left of the record of a truncation. Only the thread that writes the log may call it. */
-    public void deleteDraft() throws StorageFullException {
-        log.unlessFull("delete a draft", () -> {
-            if (disk.exists(Truncation.FILE + ".tmp")) {
-                disk.delete(Truncation.FILE + ".tmp");
-                disk.forceDir(Segment.FOLDER);
-            }
-        });
+    /**
+     * Deletes what a crash has left of the record of a truncation. Only the thread that writes the log may call it.
+     *
+     * @return the obstacle, if there was one
+     */
+    public Optional<String> deleteDraft() {
+        try {
+            log.unlessFull("delete a draft", () -> {
+                if (disk.exists(Truncation.FILE + ".tmp")) {
+                    disk.delete(Truncation.FILE + ".tmp");
+                    disk.forceDir(Segment.FOLDER);
+                }
+            });
+            return Optional.empty();
+        } catch (StorageFullException refused) {
+            return Optional.of(refused.getMessage());
+        }
     }
 
     /** Deletes the files of the dropped segments, durably. Any thread may call this. */

@@ -46,6 +46,23 @@ final class ReuseTest {
     }
 
     @Test
+    void theLateEndOfAnAbandonedPurgeLetsTheNextOneKeepNoFile() throws IOException {
+        storage = Storage.open(disk, options(TestFolder.SEGMENT, TestFolder.REUSE));
+        append(400, 1);
+        storage.log().purge().begin(1);
+        storage.log().purge().begin(2);
+
+        storage.log().purge().end(1);
+        compact(350);
+        storage.log().purge().end(2);
+
+        assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
+        append(200, 1);
+        compact(550);
+        assertThat(TestFolder.logFiles(disk)).anyMatch(name -> name.endsWith(".old"));
+    }
+
+    @Test
     void noMoreIsKeptThanMayBeAndNothingOfAnotherSize() throws IOException {
         liveUntilSomethingIsDropped();
         storage.close();
