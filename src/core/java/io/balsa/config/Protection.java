@@ -23,8 +23,9 @@ public final class Protection {
     private static final String SOURCE = "configuration";
 
     private static final String NEXT = "To protect this node, run bin/certs.sh secret FILE, or (umask 077; openssl"
-            + " rand -hex 32 >FILE), and give all nodes that file in raft.tls.secret-file; security.md has the steps"
-            + " for a cluster that is running. To stay unprotected, set " + OPT_OUT + " = on";
+            + " rand -hex 32 >FILE), and give all nodes that file in raft.tls.secret-file. A node that joins"
+            + " needs the file of its cluster; security.md has the steps for a running one. To stay unprotected, set "
+            + OPT_OUT + " = on";
 
     private Protection() {}
 

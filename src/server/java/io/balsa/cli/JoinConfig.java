@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 final class JoinConfig {
     private static final String HEAD = """
             # Save this as conf/%1$s.conf, and start the node with bin/node.sh conf/%1$s.conf. Add the other
-            # settings that the files of the other nodes have, for example the timing.
+            # settings that the files of the other nodes have, such as raft.tls.secret-file and the timing.
             # If the nodes use raft.discovery, do not use this file: start the node with their settings.
             raft {
               cluster-id = "%2$s"
