@@ -194,7 +194,7 @@ final class ConsistentScanTest {
 
         Map<String, String> copy = copy(scan(PerShard.single(store), Purpose.EXPORT, Long.MAX_VALUE));
 
-        assertThat(copy.values().stream().filter(text -> text.startsWith(value)).map(text -> text.split("/")[1]))
+        assertThat(copy.values().stream().filter(text -> text.startsWith(value)).map(text -> text.split("/", -1)[1]))
                 .containsExactly("1000");
     }
 

@@ -10,7 +10,7 @@ import io.balsa.it.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +20,6 @@ final class SecurityPageIT {
     @TempDir
     private Path folder;
 
-    @AutoClose
     private Raft node;
 
     private final int port = Ports.freeWithHttp();
@@ -34,6 +33,13 @@ final class SecurityPageIT {
                 .put("db1.example", "127.0.0.1")
                 .files(folder, "shop.secret", "certs/node-1.p12", "certs/trust.p12", "certs/password");
         page = new PageCommands("security.md", folder, names);
+    }
+
+    @AfterEach
+    void stop() {
+        if (node != null) {
+            node.close();
+        }
     }
 
     @Test
