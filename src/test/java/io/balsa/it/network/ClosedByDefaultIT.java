@@ -62,7 +62,7 @@ final class ClosedByDefaultIT {
         static final List<Kind> CLOSED = List.of(NODE_SH, RAFT_START, EXTENSION, IN_OWN_SYSTEM);
 
         int port() {
-            return 7052 + CLOSED.indexOf(this);
+            return 7051 + List.of(values()).indexOf(this);
         }
 
         boolean hasShard() {
