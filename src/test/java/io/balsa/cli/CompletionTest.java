@@ -38,7 +38,8 @@ final class CompletionTest {
 
         assertThat(offered(script, "sta")).containsExactly("status");
         assertThat(offered(script, "member", "")).contains("list", "add", "promote", "remove");
-        assertThat(offered(script, "put", "k", "v", "--se")).containsExactlyInAnyOrder("--session", "--seq", "--set");
+        assertThat(offered(script, "put", "k", "v", "--se"))
+                .containsExactlyInAnyOrder("--session", "--seq", "--secret-file", "--set");
         assertThat(offered(script, "completion", "")).contains("bash", "zsh");
         assertThat(offered(script, "goL")).as("hidden").containsExactly("");
     }

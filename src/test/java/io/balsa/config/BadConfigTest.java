@@ -136,7 +136,7 @@ final class BadConfigTest {
     void anUnknownKeyLikeNoOther() throws IOException {
         assertThat(complaints(sound() + "raft.colour = blue"))
                 .startsWith("node.conf:4 raft.colour  unknown key. Known here: "
-                        + "applier-dispatcher, client, client-dispatcher, cluster-id");
+                        + "anybody-on-the-network-may-do-anything, applier-dispatcher, client, client-dispatcher");
         assertThat(complaints(sound() + "raft.session.colour = blue"))
                 .isEqualTo("node.conf:4 raft.session.colour  unknown key. Known here: "
                         + "expire-after, max, max-replies, window");
