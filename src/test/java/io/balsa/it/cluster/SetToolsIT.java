@@ -335,8 +335,9 @@ final class SetToolsIT {
         verb("backup restore " + folder.resolve("backup") + " --data " + folder
                 + " --node new --new-cluster-id new --peers new=127.0.0.1:1");
         assertThat(folder.resolve("new/gone-0")).doesNotExist();
-        assertThat(folder.resolve("new/larger-0/log/00000000000000000001.log"))
+        assertThat(folder.resolve("new/larger-0/log").toFile().listFiles((log, name) -> name.endsWith(".log")))
                 .as("all shards read theirs at once")
-                .hasSize(1 << 20);
+                .isNotEmpty()
+                .allSatisfy(segment -> assertThat(segment).hasSize(1 << 20));
     }
 }
