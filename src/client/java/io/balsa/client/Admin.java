@@ -209,9 +209,11 @@ public final class Admin {
     }
 
     private <T> CompletionStage<T> begin(Supplier<CompletionStage<T>> request) {
-        return connection.runtime().beginForProgram(() -> request.get()
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Waits.causeOf(failure) instanceof AdminFailure own ? own.forProgram() : failure)));
+        return connection
+                .runtime()
+                .beginForProgram(() -> request.get()
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                Waits.causeOf(failure) instanceof AdminFailure own ? own.forProgram() : failure)));
     }
 
     static RuntimeException refused(String reason) {

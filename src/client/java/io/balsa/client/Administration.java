@@ -83,17 +83,21 @@ public record Administration(GroupAccess group) {
 
     /** Verifies this group and then each of its shards, so that a node digests only one state at a time. */
     public CompletionStage<Verification> verify(Duration wait) {
-        return replicas().verify(wait).thenCompose(own -> group.answers()
-                .thenCompose(answers -> new ShardVisitor(group, answers)
-                        .inTurn(shard ->
-                                new Administration(shard.access()).replicas().verify(wait)))
-                .exceptionally(unlisted -> new ShardVisitor.Results<>(
-                        Map.of(), Map.of("shards", AdminFailure.in("shards", Waits.causeOf(unlisted)))))
-                .thenApply(shards -> own.with(
-                        shards.done(),
-                        shards.failed().values().stream()
-                                .map(failure -> failure instanceof AdminFailure known ? known.forProgram() : failure)
-                                .toList())));
+        return replicas()
+                .verify(wait)
+                .thenCompose(own -> group.answers()
+                        .thenCompose(answers -> new ShardVisitor(group, answers)
+                                .inTurn(shard -> new Administration(shard.access())
+                                        .replicas()
+                                        .verify(wait)))
+                        .exceptionally(unlisted -> new ShardVisitor.Results<>(
+                                Map.of(), Map.of("shards", AdminFailure.in("shards", Waits.causeOf(unlisted)))))
+                        .thenApply(shards -> own.with(
+                                shards.done(),
+                                shards.failed().values().stream()
+                                        .map(failure ->
+                                                failure instanceof AdminFailure known ? known.forProgram() : failure)
+                                        .toList())));
     }
 
     /** Purges the files of this group alone; see {@link Admin#purge}. */
@@ -103,17 +107,18 @@ public record Administration(GroupAccess group) {
 
     /** Purges this group and then each of its shards. The report has the nodes that have failed too. */
     public CompletionStage<PurgeReport> purge(Duration wait) {
-        return purgeGroup(wait).thenCompose(own -> group.answers()
-                .thenCompose(answers -> new ShardVisitor(group, answers)
-                        .inTurn(shard -> new GroupPurge(shard.access(), wait).run(answers.answering())))
-                .exceptionally(unlisted -> new ShardVisitor.Results<>(
-                        Map.of(), Map.of("shards", AdminFailure.in("shards", Waits.causeOf(unlisted)))))
-                .thenApply(shards -> shards.done().values().stream()
-                        .reduce(own, PurgeReport::and)
-                        .and(new PurgeReport(
-                                List.of(),
-                                shards.failed().values().stream()
-                                        .map(Throwable::getMessage)
-                                        .toList()))));
+        return purgeGroup(wait)
+                .thenCompose(own -> group.answers()
+                        .thenCompose(answers -> new ShardVisitor(group, answers)
+                                .inTurn(shard -> new GroupPurge(shard.access(), wait).run(answers.answering())))
+                        .exceptionally(unlisted -> new ShardVisitor.Results<>(
+                                Map.of(), Map.of("shards", AdminFailure.in("shards", Waits.causeOf(unlisted)))))
+                        .thenApply(shards -> shards.done().values().stream()
+                                .reduce(own, PurgeReport::and)
+                                .and(new PurgeReport(
+                                        List.of(),
+                                        shards.failed().values().stream()
+                                                .map(Throwable::getMessage)
+                                                .toList()))));
     }
 }

@@ -204,8 +204,10 @@ public final class ConnectionRuntime {
      */
     public CompletionStage<PerShard<Connection>> connectionsOf(String set) {
         return shards(set)
-                .thenApply(found -> sets.computeIfAbsent(set, first -> found.connections()
-                        .map(shard -> shard.runtime().newConnection(shared, callbacks))));
+                .thenApply(found -> sets.computeIfAbsent(
+                        set,
+                        first ->
+                                found.connections().map(shard -> shard.runtime().newConnection(shared, callbacks))));
     }
 
     private Connection withOwnLifetime(Connection shard) {

@@ -99,18 +99,20 @@ public final class KeptSession implements AutoCloseable {
         }
         Connection connection = cluster.connection();
         long openedAt = connection.runtime().timers().nanos();
-        return connection.runtime().beginForProgram(() -> connection
+        return connection
                 .runtime()
-                .direct()
-                .openSession(timeToLive)
-                .thenApply(opened -> {
-                    KeptSession session = new KeptSession(
-                            connection, opened.session(), granted(timeToLive, opened), interval, openedAt);
-                    connection.runtime().lifetime().addListener(session.onClientClosed);
-                    session.scheduleRenewal();
-                    session.scheduleLoss();
-                    return session;
-                }));
+                .beginForProgram(() -> connection
+                        .runtime()
+                        .direct()
+                        .openSession(timeToLive)
+                        .thenApply(opened -> {
+                            KeptSession session = new KeptSession(
+                                    connection, opened.session(), granted(timeToLive, opened), interval, openedAt);
+                            connection.runtime().lifetime().addListener(session.onClientClosed);
+                            session.scheduleRenewal();
+                            session.scheduleLoss();
+                            return session;
+                        }));
     }
 
     /** Returns how long the session lives without a command. */

@@ -32,15 +32,17 @@ public record PurgeReport(List<Replica> replicas, List<String> unreached) {
 
     /** Returns the obstacles among these replicas of one node, with one line for many groups that have the same. */
     public static List<String> obstacles(List<Replica> ofNode) {
-        return ShardSummary.of(ofNode.stream().flatMap(replica -> replica.obstacle().stream()
-                .map(reason -> new ShardSummary.Problem(replica.group(), replica.group() + ": " + reason))));
+        return ShardSummary.of(ofNode.stream()
+                .flatMap(replica -> replica.obstacle().stream()
+                        .map(reason -> new ShardSummary.Problem(replica.group(), replica.group() + ": " + reason))));
     }
 
     /** @throws AdminFailure unless every node has purged all its groups */
     public PurgeReport requireComplete() {
         List<String> left = Stream.concat(
-                        byNode().entrySet().stream().flatMap(node -> obstacles(node.getValue()).stream()
-                                .map(reason -> node.getKey() + " (" + reason + ")")),
+                        byNode().entrySet().stream()
+                                .flatMap(node -> obstacles(node.getValue()).stream()
+                                        .map(reason -> node.getKey() + " (" + reason + ")")),
                         ShardSummary.of(
                                 unreached.stream().map(text -> new ShardSummary.Problem(text.split(":", 2)[0], text)))
                                 .stream())

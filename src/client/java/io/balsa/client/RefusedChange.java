@@ -97,12 +97,11 @@ record RefusedChange(GroupAnswers before, Members wanted) {
                 .filter(id -> before.member(id).isEmpty())
                 .distinct()
                 .toList();
-        String problem =
-                switch (names.size()) {
-                    case 0 -> "one of them is no longer a member";
-                    case 1 -> names.get(0) + " is not a member";
-                    default -> String.join(" and ", names) + " are not members";
-                };
+        String problem = switch (names.size()) {
+            case 0 -> "one of them is no longer a member";
+            case 1 -> names.get(0) + " is not a member";
+            default -> String.join(" and ", names) + " are not members";
+        };
         return names.isEmpty() && !wanted.remove().isEmpty()
                 ? unknown(problem)
                 : new AdminFailure(Kind.NO_SUCH_MEMBER, problem, list());

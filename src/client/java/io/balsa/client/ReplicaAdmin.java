@@ -72,11 +72,11 @@ public final class ReplicaAdmin {
         return toLeader(AdminQuestion.Plain.VERIFY, end).thenCompose(accepted -> {
             Predicate<Collection<Status>> complete = answers ->
                     !Verification.of(answers, accepted.index()).omitted().containsValue(Verification.Omission.LATE);
-            return afterAcceptance(
-                    poll(complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
-                            .thenCompose(answers -> complete.test(answers) || timers.hasPassed(end)
-                                    ? repeatedIfBusy(meaningful(Verification.of(answers, accepted.index())), end)
-                                    : verify(end)));
+            return afterAcceptance(poll(
+                            complete.or(answers -> Survey.newest(answers).term() > accepted.term()), end)
+                    .thenCompose(answers -> complete.test(answers) || timers.hasPassed(end)
+                            ? repeatedIfBusy(meaningful(Verification.of(answers, accepted.index())), end)
+                            : verify(end)));
         });
     }
 
@@ -136,14 +136,15 @@ public final class ReplicaAdmin {
     /** See {@link Admin#skip}. */
     public CompletionStage<Long> skip(long index, Duration wait) {
         long end = timers.deadline(wait);
-        return toLeader(new AdminQuestion.Skip(index), timers.nanos()).thenCompose(accepted -> poll(
-                        answers -> notSkipped(index, answers).isEmpty(), end)
-                .thenApply(answers -> {
-                    notSkipped(index, answers).ifPresent(why -> {
-                        throw unknown(why);
-                    });
-                    return accepted.index();
-                }));
+        return toLeader(new AdminQuestion.Skip(index), timers.nanos())
+                .thenCompose(accepted -> poll(
+                                answers -> notSkipped(index, answers).isEmpty(), end)
+                        .thenApply(answers -> {
+                            notSkipped(index, answers).ifPresent(why -> {
+                                throw unknown(why);
+                            });
+                            return accepted.index();
+                        }));
     }
 
     /**

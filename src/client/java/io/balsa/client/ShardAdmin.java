@@ -60,9 +60,11 @@ public record ShardAdmin(GroupAccess main) {
     }
 
     private CompletionStage<ShardList> propose(AdminQuestion question) {
-        return main.repeat(() -> ask(question), reply -> reply.refusal()
-                        .map(Begun.Refusal.REFUSED::equals)
-                        .orElse(true))
+        return main.repeat(
+                        () -> ask(question),
+                        reply -> reply.refusal()
+                                .map(Begun.Refusal.REFUSED::equals)
+                                .orElse(true))
                 .thenApply(answer -> {
                     if (!(answer instanceof Begun refused)) {
                         return (ShardList) answer;
@@ -136,9 +138,10 @@ public record ShardAdmin(GroupAccess main) {
                         ? new ShardVisitor(main, answers).list()
                         : CompletableFuture.failedFuture(AdminFailure.unavailable(answers.whyNoLeader())))
                 .thenApply(now -> {
-                    now.shards().forEach(shard -> shard.obstacle().ifPresent(reason -> {
-                        throw unknown("the move of " + shard.group() + " waits: " + reason);
-                    }));
+                    now.shards()
+                            .forEach(shard -> shard.obstacle().ifPresent(reason -> {
+                                throw unknown("the move of " + shard.group() + " waits: " + reason);
+                            }));
                     if (isDone(now)
                             && now.shards().stream()
                                     .anyMatch(shard -> question.drain().stream().anyMatch(shard::concerns))) {

@@ -133,8 +133,10 @@ public final class Survey {
     }
 
     private CompletableFuture<Void> asking(String address) {
-        return asked.computeIfAbsent(address, newAddress -> ask.apply(newAddress)
-                .thenAccept(status -> answers.put(newAddress, status))
-                .toCompletableFuture());
+        return asked.computeIfAbsent(
+                address,
+                newAddress -> ask.apply(newAddress)
+                        .thenAccept(status -> answers.put(newAddress, status))
+                        .toCompletableFuture());
     }
 }

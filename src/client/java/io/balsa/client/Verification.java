@@ -136,8 +136,9 @@ public record Verification(
         SortedMap<String, Replica> replicas = new TreeMap<>();
         List<String> members =
                 Survey.newest(answers).peers().stream().map(Peer::node).toList();
-        answers.stream().filter(status -> members.contains(status.node())).forEach(status -> status.replica()
-                .ifPresent(replica -> replicas.put(status.node(), replica)));
+        answers.stream()
+                .filter(status -> members.contains(status.node()))
+                .forEach(status -> status.replica().ifPresent(replica -> replicas.put(status.node(), replica)));
         long index = commonIndex(replicas.values(), least);
         SortedMap<String, Digests> digests = new TreeMap<>();
         SortedMap<String, Omission> omitted = new TreeMap<>();

@@ -47,8 +47,12 @@ final class KeyClient {
     Operation<KvReply> submit(KvCommand command) {
         byte[] encoded = command.encode();
         byte[] key = context.isOfSet() ? KeyRouting.keyOf(command) : command.key();
-        return Operation.write(context.ofProgram(), () -> context.groups()
-                        .send(encoded.length, all -> all.ofName(key).keys().submit(encoded)))
+        return Operation.write(
+                        context.ofProgram(),
+                        () -> context.groups()
+                                .send(
+                                        encoded.length,
+                                        all -> all.ofName(key).keys().submit(encoded)))
                 .map(applied -> {
                     if (isTooNew(command, applied)) {
                         throw RefusedException.tooOld();
@@ -75,8 +79,9 @@ final class KeyClient {
 
     /** Submits a command in the session of this process, so that the value can end with it. */
     Operation<KvReply> submitInSession(KvCommand command) {
-        return Operation.write(context.ofProgram(), () -> context.sessionFor(command.key())
-                        .thenCompose(session -> submit(session, command)))
+        return Operation.write(
+                        context.ofProgram(),
+                        () -> context.sessionFor(command.key()).thenCompose(session -> submit(session, command)))
                 .map(KeyClient::checked);
     }
 
@@ -140,9 +145,11 @@ final class KeyClient {
     CompletionStage<Applied> awaitTogether(Context.Group group, KvQuery.ChangesInGeneration query, Duration wait) {
         Asked open = new Asked(group, ByteBuffer.wrap(query.encode()));
         CompletableFuture<Void> first = new CompletableFuture<>();
-        CompletionStage<Applied> answer = together.computeIfAbsent(open, absent -> first.thenCompose(
-                        go -> wait.isZero() ? await(group, query, wait) : follow(group, query, wait))
-                .whenComplete((applied, failure) -> together.remove(open)));
+        CompletionStage<Applied> answer = together.computeIfAbsent(
+                open,
+                absent -> first.thenCompose(
+                                go -> wait.isZero() ? await(group, query, wait) : follow(group, query, wait))
+                        .whenComplete((applied, failure) -> together.remove(open)));
         first.complete(null); // only now, because an answer at once must find its entry in the map
         return answer;
     }

@@ -133,7 +133,8 @@ final class Leadership {
     }
 
     private void callLost(String reason) {
-        context.listeners().prepare().run("lost of " + held, () -> program.lost()
-                .accept(reason));
+        context.listeners()
+                .prepare()
+                .run("lost of " + held, () -> program.lost().accept(reason));
     }
 }

@@ -173,9 +173,10 @@ public final class TypedMap<V> {
     private CompletionStage<Boolean> ifMeaningAsync(
             String key, V expected, Function<String, CompletionStage<Boolean>> replacement) {
         Predicate<String> asExpected = meaning(key, expected);
-        return texts.getAsync(key).thenCompose(stored -> stored.filter(asExpected)
-                .map(replacement)
-                .orElseGet(() -> CompletableFuture.completedFuture(false)));
+        return texts.getAsync(key)
+                .thenCompose(stored -> stored.filter(asExpected)
+                        .map(replacement)
+                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
     private Predicate<String> meaning(String key, V expected) {

@@ -89,12 +89,11 @@ final class JacksonCodecs implements Codecs {
         JavaType type = mapper.constructType(key.type());
         TypeCheck.require(type, mapper, key.use() != Use.VALUE);
         ObjectReader plain = mapper.readerFor(type);
-        ObjectReader reader =
-                switch (key.use()) {
-                    case REQUEST -> plain.with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-                    case STATE -> plain.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-                    case VALUE -> plain.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-                };
+        ObjectReader reader = switch (key.use()) {
+            case REQUEST -> plain.with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+            case STATE -> plain.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+            case VALUE -> plain.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        };
         return new Json<>(
                 mapper.writerFor(type),
                 reader,
@@ -108,10 +107,12 @@ final class JacksonCodecs implements Codecs {
         for (NameLookup lookup : NameLookup.values()) {
             byLookup.put(lookup, reader.withAttribute(NameLookup.class, lookup));
         }
-        return new Variants(byLookup, once(() -> foreignRequests
-                .get()
-                .readerFor(reader.getValueType())
-                .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)));
+        return new Variants(
+                byLookup,
+                once(() -> foreignRequests
+                        .get()
+                        .readerFor(reader.getValueType())
+                        .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)));
     }
 
     /** A trial calls the program's constructors, so it holds no lock. Two threads may both run it. */

@@ -64,11 +64,15 @@ final class SetEvents<E> implements EventFeed<E> {
             boolean isFirst) {
         this.client = client;
         this.timers = Polling.timersOf(client);
-        this.shards = new Deferred<>(client.connection(), () -> subscribe.get().thenCompose(all -> all.askEach(
-                        (number, own) -> isFirst || after.in(number).equals(Bookmark.CONFIRMED)
-                                ? beginning(own, after.in(number))
-                                : CompletableFuture.completedFuture(after.in(number)))
-                .thenApply(first -> adopt(all, new Bookmarks(first)))));
+        this.shards = new Deferred<>(
+                client.connection(),
+                () -> subscribe
+                        .get()
+                        .thenCompose(all -> all.askEach((number, own) ->
+                                        isFirst || after.in(number).equals(Bookmark.CONFIRMED)
+                                                ? beginning(own, after.in(number))
+                                                : CompletableFuture.completedFuture(after.in(number)))
+                                .thenApply(first -> adopt(all, new Bookmarks(first)))));
         registration();
     }
 

@@ -232,8 +232,10 @@ public final class TypedClient {
     public <R> CompletionStage<R> await(Query<R> query, Duration wait) {
         RequestFormat<Object, R> format = formatOf(query);
         byte[] bytes = format.encode(query);
-        return route(query, bytes, group -> group.encoded()
-                .await(bytes, wait, applied -> reply(format, bytes, applied, false)));
+        return route(
+                query,
+                bytes,
+                group -> group.encoded().await(bytes, wait, applied -> reply(format, bytes, applied, false)));
     }
 
     /**
@@ -337,9 +339,10 @@ public final class TypedClient {
     /** Does {@link ReaderRequests#reportStuck} in some shards, or in the only group. */
     @InternalApi
     public void reportStuck(String reader, IntPredicate shards, long position, String problem) {
-        groups.send(CompletableFuture::completedFuture).thenAccept(all -> IntStream.range(0, all.count())
-                .filter(shards)
-                .forEach(shard -> all.get(shard).readers().reportStuck(reader, position, problem)));
+        groups.send(CompletableFuture::completedFuture)
+                .thenAccept(all -> IntStream.range(0, all.count())
+                        .filter(shards)
+                        .forEach(shard -> all.get(shard).readers().reportStuck(reader, position, problem)));
     }
 
     /** Returns the name of the set; empty for a single group. */
@@ -409,9 +412,12 @@ public final class TypedClient {
     private <R> CompletionStage<R> ask(Query<R> query, BiFunction<BalsaClient, byte[], CompletionStage<Applied>> send) {
         RequestFormat<Object, R> format = formatOf(query);
         byte[] bytes = format.encode(query);
-        return route(query, bytes, group -> send.apply(group.client(), bytes)
-                .thenCompose(applied -> group.encoded().unlessWrongShard(false, bytes, applied))
-                .thenApply(applied -> reply(format, bytes, applied, false)));
+        return route(
+                query,
+                bytes,
+                group -> send.apply(group.client(), bytes)
+                        .thenCompose(applied -> group.encoded().unlessWrongShard(false, bytes, applied))
+                        .thenApply(applied -> reply(format, bytes, applied, false)));
     }
 
     private static <R> R reply(RequestFormat<?, R> format, byte[] request, Applied applied, boolean isCommand) {

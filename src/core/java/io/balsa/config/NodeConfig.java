@@ -101,12 +101,14 @@ public record NodeConfig(
         ConfigReader configReader = reader(options.withFallback(layers), "configuration");
         StrayKeys.ofNode(configReader, options);
         UnknownKeys.warnOfVariables(configReader, environment);
-        options.entrySet().forEach(option -> ConfigReader.find(layers, option.getKey())
-                .filter(given -> !ConfigReader.isDefault(given.origin()) && !given.equals(option.getValue()))
-                .ifPresent(given -> configReader.warn(Problem.at(
-                        given.origin(),
-                        "has no effect, because " + option.getValue().origin().description() + " sets "
-                                + option.getKey() + ". Start the node with a configuration file"))));
+        options.entrySet()
+                .forEach(option -> ConfigReader.find(layers, option.getKey())
+                        .filter(given -> !ConfigReader.isDefault(given.origin()) && !given.equals(option.getValue()))
+                        .ifPresent(given -> configReader.warn(Problem.at(
+                                given.origin(),
+                                "has no effect, because "
+                                        + option.getValue().origin().description() + " sets " + option.getKey()
+                                        + ". Start the node with a configuration file"))));
         return read(configReader, environment, ThisHost::real, warnings);
     }
 

@@ -133,9 +133,10 @@ public final class ShardPlacement {
                     .boxed()
                     .flatMap(shard -> usefulMoves(shard, load))
                     .filter(move -> mayMove.test(move.shard(), move.from()))
-                    .max(Comparator.comparingLong(gain).thenComparingLong(move -> newShards().get(move.shard()).stream()
-                            .filter(before.get(move.shard())::contains)
-                            .count()));
+                    .max(Comparator.comparingLong(gain)
+                            .thenComparingLong(move -> newShards().get(move.shard()).stream()
+                                    .filter(before.get(move.shard())::contains)
+                                    .count()));
             best.ifPresent(move -> Collections.replaceAll(newShards().get(move.shard()), move.from(), move.to()));
         } while (best.isPresent());
     }

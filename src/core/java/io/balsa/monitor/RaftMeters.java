@@ -73,9 +73,11 @@ public final class RaftMeters {
         CounterExporter.register(measures, registry, tags);
         reports = measures::effects;
         for (String use : List.of("own", "chain", "authority")) {
-            Gauge.builder("raft.certificate.expiry.timestamp.seconds", () -> measures.certificateEnd(use)
-                            .map(end -> (double) end.getEpochSecond())
-                            .orElse(Double.NaN))
+            Gauge.builder(
+                            "raft.certificate.expiry.timestamp.seconds",
+                            () -> measures.certificateEnd(use)
+                                    .map(end -> (double) end.getEpochSecond())
+                                    .orElse(Double.NaN))
                     .description("When the first certificate of this use expires, in Unix time; NaN if there is none")
                     .tag("use", use)
                     .tags(tags)
@@ -109,10 +111,14 @@ public final class RaftMeters {
         statusGauge(
                 "raft.quorum", "1 if a leader hears a majority, or a follower its leader", now -> now.quorum() ? 1 : 0);
         statusGauge("raft.log.first.index", "The first index that the log still holds", Status::firstIndex);
-        statusGauge("raft.log.last.index", "The last index in memory", now -> now.last()
-                .index());
-        statusGauge("raft.log.durable.index", "The last index that is synced to disk", now -> now.durable()
-                .index());
+        statusGauge(
+                "raft.log.last.index",
+                "The last index in memory",
+                now -> now.last().index());
+        statusGauge(
+                "raft.log.durable.index",
+                "The last index that is synced to disk",
+                now -> now.durable().index());
         statusGauge("raft.commit.index", "The last index known to be committed", Status::commitIndex);
         statusGauge("raft.applied.index", "The last index that the state machine has applied", Status::applied);
     }
@@ -131,8 +137,10 @@ public final class RaftMeters {
                 "raft.apply.lag.entries",
                 "Entries committed and not yet applied",
                 now -> Math.max(0, now.commitIndex() - now.applied()));
-        statusGauge("raft.members", "Members in the node's configuration", now -> now.peers()
-                .size());
+        statusGauge(
+                "raft.members",
+                "Members in the node's configuration",
+                now -> now.peers().size());
     }
 
     private void roles() {

@@ -104,8 +104,9 @@ public final class RaftNode {
             Environment environment,
             Hosting hosting,
             Storage storage) {
-        storage.warning().ifPresent(cut -> logger(context)
-                .warn("{} {}", environment.settings().nodeId(), cut));
+        storage.warning()
+                .ifPresent(cut ->
+                        logger(context).warn("{} {}", environment.settings().nodeId(), cut));
         logger(context).info("{} recovered: {}", environment.settings().nodeId(), storage.report());
         Clock clock = new Clock(
                 timers,

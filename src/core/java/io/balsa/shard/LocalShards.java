@@ -82,8 +82,9 @@ public final class LocalShards {
 
     /** Returns the probable leader of a shard. A replica here knows a new one sooner than the main group. */
     public Optional<NodeId> leaderOf(String group) {
-        return replicaOf(group).flatMap(shard -> shard.view().leader()).or(() -> map.leader(group)
-                .map(ShardReport::node));
+        return replicaOf(group)
+                .flatMap(shard -> shard.view().leader())
+                .or(() -> map.leader(group).map(ShardReport::node));
     }
 
     /**
@@ -175,8 +176,9 @@ public final class LocalShards {
                         && !newest.codeOfAll(set).equals(before.codeOfAll(set)))) {
             news.countCodeChange();
         }
-        newest.leaders().forEach((group, leader) -> leader.position()
-                .ifPresent(known -> positions.merge(group, known, LocalShards::later)));
+        newest.leaders()
+                .forEach((group, leader) ->
+                        leader.position().ifPresent(known -> positions.merge(group, known, LocalShards::later)));
     }
 
     /** A leader on old copies is behind what was reported before. A recovered one has another id. */
@@ -209,9 +211,10 @@ public final class LocalShards {
      */
     public Map<String, Long> ceilings() {
         Map<String, Long> ceilings = new TreeMap<>();
-        map.leaders().forEach((group, report) -> quota(report.diskBytes() > 0 ? Resource.DISK : Resource.HEAP)
-                .ceilingOf(report)
-                .ifPresent(bytes -> ceilings.put(group, bytes)));
+        map.leaders()
+                .forEach((group, report) -> quota(report.diskBytes() > 0 ? Resource.DISK : Resource.HEAP)
+                        .ceilingOf(report)
+                        .ifPresent(bytes -> ceilings.put(group, bytes)));
         return ceilings;
     }
 }

@@ -155,9 +155,10 @@ final class Pulses {
     private void findVoters() {
         haveVotersChanged = false;
         voters.clear();
-        states.values().forEach(state -> state.peers()
-                .forEach((peer, known) ->
-                        voters.computeIfAbsent(peer, first -> new TreeSet<>()).add(known.address())));
+        states.values()
+                .forEach(state -> state.peers()
+                        .forEach((peer, known) -> voters.computeIfAbsent(peer, first -> new TreeSet<>())
+                                .add(known.address())));
         voters.forEach((peer, addresses) -> {
             PulseLink link = links.computeIfAbsent(peer, first -> open(peer, addresses.first()));
             if (!addresses.contains(link.address())) {

@@ -66,12 +66,13 @@ public record ShardHealth(LocalShards shards, long maxLag) {
             case ADMITTED, APPLIED ->
                 behind().map(group -> new Problem(group, "it has not caught up with the leader of " + group));
             case REPLICA, ALARMS, PROGRESS ->
-                reports().flatMap(report -> report.alarms().stream()
-                        .map(alarm -> Problem.of(
-                                report.group(),
-                                alarm.equals(STALLED)
-                                        ? "applies no entries on " + report.node()
-                                        : "has the alarm " + alarm)));
+                reports()
+                        .flatMap(report -> report.alarms().stream()
+                                .map(alarm -> Problem.of(
+                                        report.group(),
+                                        alarm.equals(STALLED)
+                                                ? "applies no entries on " + report.node()
+                                                : "has the alarm " + alarm)));
             case STORAGE ->
                 shards.running().entrySet().stream().flatMap(own -> diskProblem(own.getKey(), own.getValue()).stream());
         };

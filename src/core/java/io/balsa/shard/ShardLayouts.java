@@ -371,9 +371,10 @@ final class ShardLayouts implements Placement {
 
     private SortedMap<NodeId, Long> storageIds() {
         SortedMap<NodeId, Long> ids = new TreeMap<>(Map.of(node.id(), node.storageId()));
-        others.otherMembers().forEach(member -> node.peers()
-                .lastHello(member)
-                .ifPresent(hello -> ids.put(member, hello.sender().storage())));
+        others.otherMembers()
+                .forEach(member -> node.peers()
+                        .lastHello(member)
+                        .ifPresent(hello -> ids.put(member, hello.sender().storage())));
         return ids;
     }
 

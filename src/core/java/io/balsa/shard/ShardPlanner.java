@@ -134,8 +134,9 @@ record ShardPlanner(ShardMap map, PlannedRoom room, boolean mayHaveFewer) {
         List<NodeId> replicas =
                 shard.settled().nodes().stream().filter(map.heard()::contains).toList();
         for (NodeId target : shard.targets()) {
-            if (replicas.stream().allMatch(replica -> map.codeDifference(set, target, replica)
-                    .isPresent())) {
+            if (replicas.stream()
+                    .allMatch(
+                            replica -> map.codeDifference(set, target, replica).isPresent())) {
                 requireSameCode(set, List.of(target), replicas);
             }
         }

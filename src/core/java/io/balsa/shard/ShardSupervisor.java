@@ -116,8 +116,10 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
                 .onMessageEquals(Step.SAVE, this::save)
                 .onMessage(Discard.class, discard -> onDiscard(discard.set()))
                 .onMessage(Assign.class, this::onAssign)
-                .onMessage(LeaderHeard.class, heard -> local().map(own -> onLeaderHeard(heard.leader(), own))
-                        .orElse(this))
+                .onMessage(
+                        LeaderHeard.class,
+                        heard -> local().map(own -> onLeaderHeard(heard.leader(), own))
+                                .orElse(this))
                 .onSignal(Terminated.class, ended -> fate != Fate.STAY, ended -> removeFolder())
                 .onSignal(ChildFailed.class, failed -> onFailed(failed.getCause()))
                 .build();

@@ -175,9 +175,11 @@ public record StoredShards(LocalShards shards, Disk mainDisk, ShardDisks disks) 
         Map<NodeId, String> addresses =
                 new HashMap<>(shards.settings().bootstrap().members());
         Map<NodeId, String> known = new TreeMap<>(found.first());
-        shards.settings().membership().discovery().ifPresent(numbered -> Stream.concat(
-                        known.keySet().stream(), found.order().nodes().stream())
-                .forEach(replica -> addresses.putAll(numbered.peersOf(replica))));
+        shards.settings()
+                .membership()
+                .discovery()
+                .ifPresent(numbered -> Stream.concat(known.keySet().stream(), found.order().nodes().stream())
+                        .forEach(replica -> addresses.putAll(numbered.peersOf(replica))));
         addresses
                 .keySet()
                 .removeIf(other ->

@@ -352,8 +352,9 @@ public final class SnapshotStore {
      * @throws StorageException when the disk failed
      */
     public List<StoreFile> filesOf(EntryId last) {
-        return attempt("read a snapshot", () -> SnapshotFile.describe(disk, SnapshotFile.name(last))
-                .files());
+        return attempt(
+                "read a snapshot",
+                () -> SnapshotFile.describe(disk, SnapshotFile.name(last)).files());
     }
 
     /**

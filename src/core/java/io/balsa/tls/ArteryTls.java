@@ -68,10 +68,11 @@ public final class ArteryTls implements SSLEngineProvider {
     /** Checks the session of a connection that this process has opened, where it is the TLS client. */
     @Override
     public Option<Throwable> verifyClientSession(String host, SSLSession session) {
-        Optional<String> refusal = refusal(session).or(() -> VerifiedAddresses.of(system)
-                .verify(
-                        host + ":" + session.getPeerPort(),
-                        PeerCertificate.of(session).orElseThrow().owner()));
+        Optional<String> refusal = refusal(session)
+                .or(() -> VerifiedAddresses.of(system)
+                        .verify(
+                                host + ":" + session.getPeerPort(),
+                                PeerCertificate.of(session).orElseThrow().owner()));
         return verdict(refusal);
     }
 

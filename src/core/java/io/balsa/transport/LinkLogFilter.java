@@ -51,12 +51,11 @@ public final class LinkLogFilter implements LoggingFilter {
      * associations are kept.
      */
     private boolean isAboutLink(Class<?> speaker, String source) {
-        boolean isOfLink =
-                switch (speaker.getName()) {
-                    case ASSOCIATION -> !cluster;
-                    case STREAMS -> true;
-                    default -> false;
-                };
+        boolean isOfLink = switch (speaker.getName()) {
+            case ASSOCIATION -> !cluster;
+            case STREAMS -> true;
+            default -> false;
+        };
         return isOfLink && !levels.isDebugEnabled(speaker, source);
     }
 }

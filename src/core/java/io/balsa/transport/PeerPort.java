@@ -161,9 +161,10 @@ final class PeerPort implements Extension {
     /** Returns the control connections by the ids of their processes; of several, the one that was heard last. */
     Map<Long, InboundConnection> controlConnections() {
         Map<Long, InboundConnection> controls = new HashMap<>();
-        connections.values().stream().filter(InboundConnection::isControl).forEach(connection -> connection
-                .origin()
-                .ifPresent(uid -> controls.merge(uid, connection, PeerPort::heardLast)));
+        connections.values().stream()
+                .filter(InboundConnection::isControl)
+                .forEach(connection ->
+                        connection.origin().ifPresent(uid -> controls.merge(uid, connection, PeerPort::heardLast)));
         return controls;
     }
 

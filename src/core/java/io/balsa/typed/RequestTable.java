@@ -221,8 +221,9 @@ final class RequestTable<S> {
 
     /** Returns what the codecs do with these requests, their replies, and the machine's other records. */
     Encoding encoding(Stream<Verdict> ofOthers) {
-        List<Verdict> verdicts = Stream.concat(ofOthers, cases.values().stream().flatMap(known -> known.format()
-                        .verdicts()))
+        List<Verdict> verdicts = Stream.concat(
+                        ofOthers,
+                        cases.values().stream().flatMap(known -> known.format().verdicts()))
                 .toList();
         return new Encoding(
                 verdicts.stream().flatMap(one -> one.forms().stream()).collect(Collectors.toCollection(TreeSet::new)),

@@ -26,8 +26,9 @@ record CommandFormat<C>(String machine, boolean isTyped, Function<byte[], Option
             return new CommandFormat<>(client.machineName().orElse(""), true, client.commandDecoder(type));
         }
         return new CommandFormat<>(
-                client.machineName().orElse(CoordinationMachines.KEYS), false, bytes -> Optional.<Object>of(
-                                asText ? withText(decode(bytes)) : decode(bytes))
+                client.machineName().orElse(CoordinationMachines.KEYS),
+                false,
+                bytes -> Optional.<Object>of(asText ? withText(decode(bytes)) : decode(bytes))
                         .filter(type::isInstance)
                         .map(type::cast));
     }

@@ -65,9 +65,10 @@ final class LeaseCaller {
     /** After any grant but the first, the proxies of a singleton must learn of its new instance. */
     void onGranted(Held held) {
         if (wasGranted.getAndSet(true)) {
-            below(SingletonAnnouncer.MANAGER).ifPresent(name -> ClientEnvironment.REAL
-                    .callbacks()
-                    .execute(() -> SingletonAnnouncer.start(system, name, held)));
+            below(SingletonAnnouncer.MANAGER)
+                    .ifPresent(name -> ClientEnvironment.REAL
+                            .callbacks()
+                            .execute(() -> SingletonAnnouncer.start(system, name, held)));
         }
     }
 

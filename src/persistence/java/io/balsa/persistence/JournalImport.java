@@ -98,8 +98,10 @@ public final class JournalImport {
                 .concat(moreIds)
                 .mapAsyncUnordered(
                         ENTITIES_AT_ONCE,
-                        id -> copy.turns.take(id, () -> copy.copyEvents(from, id)
-                                .thenCompose(done -> copy.copySnapshot(snapshotStore, id))))
+                        id -> copy.turns.take(
+                                id,
+                                () -> copy.copyEvents(from, id)
+                                        .thenCompose(done -> copy.copySnapshot(snapshotStore, id))))
                 .run(system)
                 .thenCompose(done -> JournalClient.of(system).read(new ReadIds(0, 0)))
                 .thenApply(Ids::newest)
@@ -108,12 +110,13 @@ public final class JournalImport {
 
     private CompletionStage<Done> copyEvents(CurrentEventsByPersistenceIdQuery from, String persistenceId) {
         long batchBytes = JournalClient.of(system).batchBytes();
-        return lastCopied(persistenceId).thenCompose(highest -> unsplit(
-                        from.currentEventsByPersistenceId(persistenceId, highest + 1, Long.MAX_VALUE))
-                .map(envelope -> events.entryOf(eventOf(envelope)))
-                .groupedWeightedWithin(batchBytes, entry -> (long) entry.size(), Duration.ofSeconds(1))
-                .mapAsync(1, batch -> events.append(batch).thenApply(stored -> Done.done()))
-                .run(system));
+        return lastCopied(persistenceId)
+                .thenCompose(highest -> unsplit(
+                                from.currentEventsByPersistenceId(persistenceId, highest + 1, Long.MAX_VALUE))
+                        .map(envelope -> events.entryOf(eventOf(envelope)))
+                        .groupedWeightedWithin(batchBytes, entry -> (long) entry.size(), Duration.ofSeconds(1))
+                        .mapAsync(1, batch -> events.append(batch).thenApply(stored -> Done.done()))
+                        .run(system));
     }
 
     /** Fails if the entity has events of its own here, because the import would append the rest of another history. */

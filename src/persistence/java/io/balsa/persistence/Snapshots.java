@@ -74,8 +74,10 @@ final class Snapshots {
     }
 
     CompletionStage<Optional<SelectedSnapshot>> load(Criteria criteria) {
-        return turns.take(criteria.persistenceId(), () -> client.read(new FindSnapshot(criteria))
-                .thenCompose(found -> found.map(this::download).orElseGet(Snapshots::none)));
+        return turns.take(
+                criteria.persistenceId(),
+                () -> client.read(new FindSnapshot(criteria))
+                        .thenCompose(found -> found.map(this::download).orElseGet(Snapshots::none)));
     }
 
     private static CompletionStage<Optional<SelectedSnapshot>> none() {
@@ -113,8 +115,9 @@ final class Snapshots {
     }
 
     private CompletionStage<Void> deleteInSteps(Criteria criteria) {
-        return client.submit(new DeleteSnapshots(criteria)).thenCompose(rest -> rest.map(this::deleteInSteps)
-                .orElseGet(() -> CompletableFuture.completedFuture(null)));
+        return client.submit(new DeleteSnapshots(criteria))
+                .thenCompose(
+                        rest -> rest.map(this::deleteInSteps).orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
     private static IllegalStateException failure(Header header, String problem) {

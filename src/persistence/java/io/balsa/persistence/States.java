@@ -52,8 +52,9 @@ final class States {
     }
 
     private GetObjectResult<Object> resultOf(Entries page) {
-        Optional<Payload> value = page.items().stream().findFirst().flatMap(stored -> stored.entry()
-                .value());
+        Optional<Payload> value = page.items().stream()
+                .findFirst()
+                .flatMap(stored -> stored.entry().value());
         return new GetObjectResult<>(value.map(payloads::read), page.newest());
     }
 

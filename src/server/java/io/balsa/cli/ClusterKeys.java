@@ -107,12 +107,11 @@ final class ClusterKeys implements RemoteKeys {
         }
         ClientExitCode code =
                 failure.exitCode() == ClientExitCode.UNAVAILABLE ? ClientExitCode.OUTCOME_UNKNOWN : failure.exitCode();
-        Advice first =
-                switch (code) {
-                    case OUTCOME_UNKNOWN -> Advice.run("status shows which nodes answer");
-                    case FULL -> Advice.of("make room");
-                    default -> failure.hint();
-                };
+        Advice first = switch (code) {
+            case OUTCOME_UNKNOWN -> Advice.run("status shows which nodes answer");
+            case FULL -> Advice.of("make room");
+            default -> failure.hint();
+        };
         return new Failure(
                 code,
                 "stopped after " + confirmed + " keys, and up to " + (sent - confirmed) + " more may be done: "

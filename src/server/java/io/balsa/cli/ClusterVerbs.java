@@ -152,12 +152,11 @@ final class ClusterVerbs {
             try {
                 members = client.addresses().areHttp() ? client.cluster().firstMembers() : members;
             } catch (Failure failure) {
-                RuntimeException reason =
-                        switch (failure.exitCode()) {
-                            case UNAVAILABLE -> new UnavailableException(failure.getMessage());
-                            case UNSAFE -> new RefusedException(Outcome.Refusal.FOREIGN, failure.getMessage());
-                            default -> throw failure;
-                        };
+                RuntimeException reason = switch (failure.exitCode()) {
+                    case UNAVAILABLE -> new UnavailableException(failure.getMessage());
+                    case UNSAFE -> new RefusedException(Outcome.Refusal.FOREIGN, failure.getMessage());
+                    default -> throw failure;
+                };
                 questions = new DiagnosisCollector.Questions(
                         address -> CompletableFuture.failedFuture(reason),
                         address -> CompletableFuture.failedFuture(reason),
@@ -189,9 +188,10 @@ final class ClusterVerbs {
         private static CompletionStage<Readers> readers(
                 ClientMain client, Optional<ShardVisitor.Shard> shard, Optional<String> machine) {
             Connection first = client.cluster().connection();
-            return shard.map(one -> first.shards(one.set().name()).thenApply(shards -> shards.all()
-                            .get(one.set().groups().indexOf(one.group()))
-                            .connection()))
+            return shard.map(one -> first.shards(one.set().name())
+                            .thenApply(shards -> shards.all()
+                                    .get(one.set().groups().indexOf(one.group()))
+                                    .connection()))
                     .orElseGet(() -> CompletableFuture.completedFuture(first))
                     .thenCompose(group ->
                             new JsonClient(group, group, machine).readers(false).list());

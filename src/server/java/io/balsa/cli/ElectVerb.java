@@ -184,8 +184,9 @@ final class ElectVerb extends Verb {
         long last = shown;
         while (true) {
             byte[] query = LockVerbs.addressed(new LockQuery.Get(name, last));
-            byte[] answer = throughOutages(client, () -> await(client.cluster().await(query, WatchVerb.WAIT))
-                    .reply());
+            byte[] answer = throughOutages(
+                    client,
+                    () -> await(client.cluster().await(query, WatchVerb.WAIT)).reply());
             LockState state = LockVerbs.state(answer);
             if (state.fence() == last) {
                 pause();

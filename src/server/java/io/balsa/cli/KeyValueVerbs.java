@@ -345,15 +345,14 @@ final class KeyValueVerbs {
      *     first
      */
     static void check(ClientMain client, Map<String, Object> json, KvReply.Status status) {
-        String reason =
-                switch (status) {
-                    case OK -> null;
-                    case NOT_FOUND -> "there is no such key";
-                    case MISMATCH -> "a key does not have the expected value, so nothing was changed";
-                    case NOT_A_NUMBER -> "the value is not a 64-bit integer, or the sum would not fit into one";
-                    case TOO_LARGE -> "the key is longer than " + KvCommand.MAX_KEY_BYTES + " bytes";
-                    case MALFORMED -> "the node does not know this command";
-                };
+        String reason = switch (status) {
+            case OK -> null;
+            case NOT_FOUND -> "there is no such key";
+            case MISMATCH -> "a key does not have the expected value, so nothing was changed";
+            case NOT_A_NUMBER -> "the value is not a 64-bit integer, or the sum would not fit into one";
+            case TOO_LARGE -> "the key is longer than " + KvCommand.MAX_KEY_BYTES + " bytes";
+            case MALFORMED -> "the node does not know this command";
+        };
         if (reason != null) {
             json.put("error", status.name().toLowerCase(Locale.ROOT).replace('_', '-'));
             client.printIfJson(json);

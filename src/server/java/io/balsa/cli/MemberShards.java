@@ -16,10 +16,13 @@ import java.util.Optional;
 record MemberShards(ClientMain client, ClusterView main) {
     /** Returns the view of each shard that the member has or gets; empty for one of which no node answers. */
     Map<String, Optional<ClusterView>> viewsOf(String member) {
-        return await(visitor().atOnce(shard -> shard.concerns(member), shard -> shard.access()
-                        .answers()
-                        .handle((answers, silent) -> Optional.ofNullable(answers)
-                                .map(any -> ClusterView.of(shard.addresses(), answers.byAddress())))))
+        return await(visitor()
+                        .atOnce(
+                                shard -> shard.concerns(member),
+                                shard -> shard.access()
+                                        .answers()
+                                        .handle((answers, silent) -> Optional.ofNullable(answers)
+                                                .map(any -> ClusterView.of(shard.addresses(), answers.byAddress())))))
                 .done();
     }
 

@@ -98,15 +98,14 @@ final class ScanVerb extends Verb {
 
     private void printPart(ClientMain client) {
         part.forEach(pair -> table.row(pair.key(), pair.value()));
-        String text =
-                switch (client.format()) {
-                    case TABLE -> printed == 0 ? table.aligned() : table.alignedRows();
-                    case TEXT -> table.tabbed();
-                    case JSON ->
-                        part.stream()
-                                .map(pair -> new String(Json.encode(ChangeLine.fields(pair)), UTF_8))
-                                .collect(Collectors.joining(",", printed == 0 ? "{\"entries\":[" : ",", ""));
-                };
+        String text = switch (client.format()) {
+            case TABLE -> printed == 0 ? table.aligned() : table.alignedRows();
+            case TEXT -> table.tabbed();
+            case JSON ->
+                part.stream()
+                        .map(pair -> new String(Json.encode(ChangeLine.fields(pair)), UTF_8))
+                        .collect(Collectors.joining(",", printed == 0 ? "{\"entries\":[" : ",", ""));
+        };
         client.output().print(text.getBytes(UTF_8));
         printed += part.size();
         part.clear();

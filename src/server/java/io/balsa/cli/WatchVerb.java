@@ -112,8 +112,9 @@ final class WatchVerb extends Verb {
         long after = last;
         while (true) {
             KvQuery.ChangesInGeneration query = query(after);
-            byte[] answer = throughOutages(client, () -> await(query.ask(bytes -> cluster.await(bytes, WAIT)))
-                    .reply());
+            byte[] answer = throughOutages(
+                    client,
+                    () -> await(query.ask(bytes -> cluster.await(bytes, WAIT))).reply());
             KvReply.Changes page = changes(client, answer);
             after = showChanges(client, page);
             if (page.changes().isEmpty()) {

@@ -65,16 +65,15 @@ final class PekkoHttpSettings {
                 ErrorInfo error,
                 LoggingAdapter log,
                 org.apache.pekko.http.scaladsl.settings.ServerSettings settings) {
-            ProblemType type =
-                    switch (status.intValue()) {
-                        case 408 -> ProblemType.TIMEOUT;
-                        case 413 -> ProblemType.TOO_LARGE;
-                        case 414 -> ProblemType.TARGET_TOO_LONG;
-                        case 431 -> ProblemType.HEAD_TOO_LARGE;
-                        case 501 -> isHttp2(error) ? ProblemType.UNSUPPORTED_VERSION : ProblemType.UNKNOWN_METHOD;
-                        case 505 -> ProblemType.UNSUPPORTED_VERSION;
-                        default -> ProblemType.BAD_REQUEST;
-                    };
+            ProblemType type = switch (status.intValue()) {
+                case 408 -> ProblemType.TIMEOUT;
+                case 413 -> ProblemType.TOO_LARGE;
+                case 414 -> ProblemType.TARGET_TOO_LONG;
+                case 431 -> ProblemType.HEAD_TOO_LARGE;
+                case 501 -> isHttp2(error) ? ProblemType.UNSUPPORTED_VERSION : ProblemType.UNKNOWN_METHOD;
+                case 505 -> ProblemType.UNSUPPORTED_VERSION;
+                default -> ProblemType.BAD_REQUEST;
+            };
             return HttpProblem.of(type, detail(type, error)).toResponse(Optional.empty());
         }
 

@@ -118,8 +118,8 @@ final class Router {
             if (found.isEmpty() && isOptions(request) && (!ofPath.isEmpty() || path.equals(WHOLE_SERVER))) {
                 return CompletableFuture.completedFuture(Responses.empty(Responses.NO_CONTENT));
             }
-            Route route = found.orElseThrow(
-                    () -> target.problem().orElseGet(() -> unanswered("/" + String.join("/", path), ofPath)));
+            Route route = found.orElseThrow(() ->
+                    target.problem().orElseGet(() -> unanswered("/" + String.join("/", path), ofPath)));
             Optional<CertificateIdentity> sender = admit(request, route);
             requireRoomForBody(request);
             Map<String, String> words = target.group().table().words(route, path);

@@ -34,10 +34,12 @@ record NodeMachines(Settings node, MachineGuard main, LocalShards shards) {
     Map<String, String> own() {
         Map<String, String> own = new LinkedHashMap<>();
         main.own().forEach((name, type) -> own.put(name, type.name()));
-        shards.declared().sets().forEach(set -> guardOf(set)
-                .own()
-                .values()
-                .forEach(type -> own.put("of the shards " + set.name(), type.name())));
+        shards.declared()
+                .sets()
+                .forEach(set -> guardOf(set)
+                        .own()
+                        .values()
+                        .forEach(type -> own.put("of the shards " + set.name(), type.name())));
         return own;
     }
 

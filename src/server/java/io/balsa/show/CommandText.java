@@ -86,10 +86,12 @@ record CommandText(String operation, String text, boolean binary, Supplier<byte[
         }
 
         CommandText of(String operation) {
-            return of(operation, () -> quoted.stream()
-                    .map(Supplier::get)
-                    .collect(Collectors.joining(" "))
-                    .getBytes(UTF_8));
+            return of(
+                    operation,
+                    () -> quoted.stream()
+                            .map(Supplier::get)
+                            .collect(Collectors.joining(" "))
+                            .getBytes(UTF_8));
         }
 
         CommandText of(String operation, Supplier<byte[]> exact) {
@@ -183,10 +185,13 @@ record CommandText(String operation, String text, boolean binary, Supplier<byte[
     }
 
     private static Words withParts(Words words, KvCommand.Transaction transaction) {
-        transaction.conditions().forEach(condition -> condition
-                .expected()
-                .ifPresentOrElse(value -> words.add("--if", condition.key(), value), () -> words.add("--if-absent")
-                        .add(condition.key())));
+        transaction
+                .conditions()
+                .forEach(condition -> condition
+                        .expected()
+                        .ifPresentOrElse(
+                                value -> words.add("--if", condition.key(), value),
+                                () -> words.add("--if-absent").add(condition.key())));
         for (KvCommand write : transaction.writes()) {
             if (write instanceof KvCommand.Put put) {
                 words.add("--put", put.key(), put.value());

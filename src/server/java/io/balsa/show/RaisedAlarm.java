@@ -18,9 +18,12 @@ public record RaisedAlarm(String where, Alarm alarm) {
     /** Returns the alarms of the members that answered, the critical ones first. */
     public static List<RaisedAlarm> in(ClusterView view) {
         Map<Alarm, List<String>> members = new LinkedHashMap<>();
-        view.answering().forEach(node -> node.status().orElseThrow().alarms().forEach(alarm -> members.computeIfAbsent(
-                        alarm, first -> new ArrayList<>())
-                .add(node.id())));
+        view.answering()
+                .forEach(node -> node.status()
+                        .orElseThrow()
+                        .alarms()
+                        .forEach(alarm -> members.computeIfAbsent(alarm, first -> new ArrayList<>())
+                                .add(node.id())));
         List<RaisedAlarm> raised = new ArrayList<>();
         members.forEach((alarm, ids) -> {
             boolean everywhere =

@@ -79,9 +79,10 @@ public final class ReplicaAnswers {
 
     private static Machine machine(String name, Verification result) {
         SortedMap<String, Digests.Part> parts = new TreeMap<>();
-        result.digests().forEach((id, digests) -> digests.parts().stream()
-                .filter(part -> part.name().equals(name))
-                .forEach(part -> parts.put(id, part)));
+        result.digests()
+                .forEach((id, digests) -> digests.parts().stream()
+                        .filter(part -> part.name().equals(name))
+                        .forEach(part -> parts.put(id, part)));
         SortedMap<String, String> digests = new TreeMap<>();
         parts.forEach((id, part) -> digests.put(id, HexFormat.of().toHexDigits(part.value())));
         boolean exact = parts.values().stream().allMatch(Digests.Part::exact);

@@ -126,8 +126,9 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
     }
 
     private void reportFailure() {
-        raft.whenStopped().thenRun(() -> failure()
-                .ifPresent(cause -> AvailabilityChangeEvent.publish(application, cause, LivenessState.BROKEN)));
+        raft.whenStopped()
+                .thenRun(() -> failure()
+                        .ifPresent(cause -> AvailabilityChangeEvent.publish(application, cause, LivenessState.BROKEN)));
     }
 
     Raft raft() {

@@ -67,8 +67,9 @@ final class SignsOfACluster {
 
     /** Asks the stack, because a test library may be on the class path in production too. */
     private static boolean isStartedByTest() {
-        return StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
-                .anyMatch(name -> OF_TESTS.stream().anyMatch(name::startsWith)));
+        return StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                        .anyMatch(name -> OF_TESTS.stream().anyMatch(name::startsWith)));
     }
 
     /** Any name that had been read with a value would have chosen another mode. */

@@ -363,9 +363,9 @@ final class ArchitectureTest {
             .and()
             .haveNameNotMatching(".*\\.(ConfigFiles|RenamedSettings|ConfigWarnings|PekkoVersions.*)")
             .should()
-            .callMethodWhere(
-                    DescribedPredicate.describe("gets a logger that waits; use QueuedLogger", call -> call.getName()
-                            .equals("getLogger")));
+            .callMethodWhere(DescribedPredicate.describe(
+                    "gets a logger that waits; use QueuedLogger",
+                    call -> call.getName().equals("getLogger")));
 
     private static boolean usesSharedThreads(JavaMethodCall call) {
         boolean ofStage = call.getTargetOwner().isAssignableTo(CompletionStage.class);

@@ -34,7 +34,8 @@ final class ClientEnvironmentTest {
             .haveNameNotMatching(OUTSIDE)
             .should()
             .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
-                    "it is the clock, a timer or an executor of the JVM", access -> OF_THE_JVM
+                    "it is the clock, a timer or an executor of the JVM",
+                    access -> OF_THE_JVM
                             .matcher(access.getTargetOwner().getName() + "." + access.getName())
                             .matches()));
 }

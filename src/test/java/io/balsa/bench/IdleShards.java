@@ -76,8 +76,12 @@ final class IdleShards implements Callable<Integer> {
     }
 
     private void settle(ShardedLoad cluster) throws Exception {
-        await("even leaders", 2000, () -> cluster.nodes().stream()
-                .allMatch(node -> cluster.ledBy(node).size() >= cluster.groups().size() / 3));
+        await(
+                "even leaders",
+                2000,
+                () -> cluster.nodes().stream()
+                        .allMatch(node ->
+                                cluster.ledBy(node).size() >= cluster.groups().size() / 3));
         TimeUnit.SECONDS.sleep(settle);
     }
 
@@ -120,11 +124,14 @@ final class IdleShards implements Callable<Integer> {
         Set<String> earlier = elections(cluster, victim).map(MatchResult::group).collect(Collectors.toSet());
         long begin = System.nanoTime();
         victim.process().destroyForcibly();
-        await("new leaders", 100, () -> elections(cluster, victim)
-                .filter(one -> !earlier.contains(one.group()))
-                .map(one -> one.group(1))
-                .toList()
-                .containsAll(orphans));
+        await(
+                "new leaders",
+                100,
+                () -> elections(cluster, victim)
+                        .filter(one -> !earlier.contains(one.group()))
+                        .map(one -> one.group(1))
+                        .toList()
+                        .containsAll(orphans));
         print(
                 cluster,
                 orphans.size() + " shards have a new leader after "
@@ -137,8 +144,9 @@ final class IdleShards implements Callable<Integer> {
         for (NodeProcess node : cluster.nodes()) {
             lines.addAll(node == victim ? List.of() : node.lastLines(2000));
         }
-        return lines.stream().filter(line -> line.contains("Leader term")).flatMap(line -> ELECTED.matcher(line)
-                .results());
+        return lines.stream()
+                .filter(line -> line.contains("Leader term"))
+                .flatMap(line -> ELECTED.matcher(line).results());
     }
 
     private static void await(String what, long pauseMillis, Callable<Boolean> condition) throws Exception {

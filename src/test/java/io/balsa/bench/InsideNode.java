@@ -93,12 +93,11 @@ final class InsideNode {
 
     private void carryOut(String line) {
         String[] words = line.split(" ", 3);
-        String answer =
-                switch (words[1]) {
-                    case "load" -> load(LoadSpec.parse(words[2]));
-                    case "probe" -> probe();
-                    default -> InsideSource.encode(() -> Banks.run(raft, words[1], LoadSpec.parse(words[2])));
-                };
+        String answer = switch (words[1]) {
+            case "load" -> load(LoadSpec.parse(words[2]));
+            case "probe" -> probe();
+            default -> InsideSource.encode(() -> Banks.run(raft, words[1], LoadSpec.parse(words[2])));
+        };
         Path file = Path.of(words[0]);
         Path draft = Path.of(words[0] + ".draft");
         try {

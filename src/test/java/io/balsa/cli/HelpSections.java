@@ -52,8 +52,9 @@ final class HelpSections {
         List<OptionSpec> options = options(command);
         StringBuilder line = new StringBuilder("bin/" + command.qualifiedName());
         line.append(options.stream().allMatch(HelpSections::isRequired) ? "" : " [OPTIONS]");
-        options.stream().filter(HelpSections::isRequired).forEach(option -> line.append(' ')
-                .append(name(option)));
+        options.stream()
+                .filter(HelpSections::isRequired)
+                .forEach(option -> line.append(' ').append(name(option)));
         for (ArgSpec parameter : command.positionalParameters()) {
             String word = parameter.paramLabel() + (parameter.isMultiValue() ? "…" : "");
             line.append(parameter.arity().min() == 0 ? " [" + word + "]" : " " + word);

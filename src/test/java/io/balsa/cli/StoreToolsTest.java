@@ -144,8 +144,9 @@ final class StoreToolsTest {
 
         assertThat(result.code()).as(result.err()).isZero();
         assertThat(verify(restored).text()).contains("with 3 files of 1048676 bytes");
-        assertThat(files).extracting(FilePool::nameOf).allSatisfy(name -> assertThat(restored.resolve(name))
-                .hasSameBinaryContentAs(folder.resolve(name)));
+        assertThat(files)
+                .extracting(FilePool::nameOf)
+                .allSatisfy(name -> assertThat(restored.resolve(name)).hasSameBinaryContentAs(folder.resolve(name)));
     }
 
     @Test

@@ -92,9 +92,10 @@ final class ToolsOfRootTest {
     }
 
     private static void assertOwnedByService(Path tree) throws IOException {
-        assertThat(filesIn(tree)).hasSizeGreaterThan(5).allSatisfy(file -> assertThat(
-                        Files.readAttributes(file, "unix:uid,gid"))
-                .isEqualTo(SERVICE));
+        assertThat(filesIn(tree))
+                .hasSizeGreaterThan(5)
+                .allSatisfy(file ->
+                        assertThat(Files.readAttributes(file, "unix:uid,gid")).isEqualTo(SERVICE));
     }
 
     private static List<Path> filesIn(Path tree) throws IOException {

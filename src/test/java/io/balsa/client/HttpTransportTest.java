@@ -290,8 +290,9 @@ final class HttpTransportTest {
         node.belongTo("other");
 
         assertThat(failureOf(client.read(new byte[1])))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.FOREIGN))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.FOREIGN))
                 .hasMessageContaining("cluster \"other\"");
     }
 

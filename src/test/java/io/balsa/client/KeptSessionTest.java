@@ -61,8 +61,9 @@ final class KeptSessionTest {
         assertThat(applied.toCompletableFuture()).isNotDone();
         submitted(first).answer().accept(new Outcome.Done<>(new Applied(9, bytes("done"))));
 
-        assertThat(applied.toCompletableFuture()).succeedsWithin(LIMIT).satisfies(reply -> assertThat(reply.index())
-                .isEqualTo(9));
+        assertThat(applied.toCompletableFuture())
+                .succeedsWithin(LIMIT)
+                .satisfies(reply -> assertThat(reply.index()).isEqualTo(9));
     }
 
     @Test

@@ -148,8 +148,9 @@ final class DiscoveryReaderTest {
             """)
     void aMistakeGetsOneErrorWithTheNextStep(String mistake, String error) {
         assertThatThrownBy(() -> read(PODS + mistake, called("app-1")))
-                .isInstanceOfSatisfying(BadConfigException.class, bad -> assertThat(bad.problems())
-                        .hasSize(1))
+                .isInstanceOfSatisfying(
+                        BadConfigException.class,
+                        bad -> assertThat(bad.problems()).hasSize(1))
                 .hasMessageContaining(error);
     }
 

@@ -240,8 +240,9 @@ final class ConsistentScanTest {
     @Test
     void aCorrectionOutlastsAPairThatComesLater() {
         PerShard<Store> stores = PerShard.of(new ShardSet("a", 3, 3), group -> newest());
-        IntStream.range(0, 12_000).mapToObj(ConsistentScanTest::key).forEach(key -> stores.ofName(bytes(key))
-                .put(key, 0));
+        IntStream.range(0, 12_000)
+                .mapToObj(ConsistentScanTest::key)
+                .forEach(key -> stores.ofName(bytes(key)).put(key, 0));
         stores.all()
                 .forEach(store -> store.beforeQuery = own -> {
                     if (own.queries == 6) {
@@ -290,8 +291,9 @@ final class ConsistentScanTest {
     }
 
     private static PerShard<Store> filled(PerShard<Store> stores) {
-        IntStream.range(0, KEYS).mapToObj(ConsistentScanTest::key).forEach(key -> stores.ofName(bytes(key))
-                .put(key, 0));
+        IntStream.range(0, KEYS)
+                .mapToObj(ConsistentScanTest::key)
+                .forEach(key -> stores.ofName(bytes(key)).put(key, 0));
         return stores;
     }
 

@@ -104,8 +104,9 @@ final class TrueAnswersTest extends TwoPrograms {
         assertThat(map.getAsync("a")).succeedsWithin(LONG).isEqualTo(Optional.of("4"));
         assertThat(map.entriesAsync()).succeedsWithin(LONG).isEqualTo(Map.of("a", "4", "c", "3", "d", "5"));
         assertThat(one.counter("m/d").getAsync()).succeedsWithin(LONG).isEqualTo(5L);
-        assertThat(one.lock("l").tryAcquireAsync().thenCompose(held -> held.orElseThrow()
-                        .closeAsync()))
+        assertThat(one.lock("l")
+                        .tryAcquireAsync()
+                        .thenCompose(held -> held.orElseThrow().closeAsync()))
                 .succeedsWithin(LONG);
         assertThat(one.semaphore("l", 2).acquireAsync(2, LONG)).succeedsWithin(LONG);
         assertThat(one.election("e").leaderAsync()).succeedsWithin(LONG).isEqualTo(Optional.empty());

@@ -47,8 +47,9 @@ final class WaitingForPermitsTest {
 
         held.close();
 
-        assertThat(waiting).succeedsWithin(LONG).satisfies(next -> assertThat(next.fence())
-                .isGreaterThan(held.fence()));
+        assertThat(waiting)
+                .succeedsWithin(LONG)
+                .satisfies(next -> assertThat(next.fence()).isGreaterThan(held.fence()));
     }
 
     @Test

@@ -102,7 +102,9 @@ final class EmbeddingExampleTest {
     @Test
     void theFirstProgramPrintsWhatThePageShows(@TempDir Path folder) throws Exception {
         String printed = FirstExample.run(
-                "embedding.md", folder, source -> source.replace("7051", Integer.toString(Ports.free()))
+                "embedding.md",
+                folder,
+                source -> source.replace("7051", Integer.toString(Ports.free()))
                         .replace("data/visits", folder.resolve("data").toString()));
 
         ShownOutput.check("embedding.md", "Visits.java", printed);

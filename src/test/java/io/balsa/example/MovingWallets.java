@@ -29,10 +29,12 @@ public final class MovingWallets extends NextVersion<Wallets.State> {
     @Override
     protected Handlers<Wallets.State> handlers() {
         return newHandlers()
-                .onQuery(First.class, (state, first) -> state.balances().entrySet().stream()
-                        .limit(first.count())
-                        .map(entry -> new Wallet(entry.getKey(), entry.getValue()))
-                        .toList())
+                .onQuery(
+                        First.class,
+                        (state, first) -> state.balances().entrySet().stream()
+                                .limit(first.count())
+                                .map(entry -> new Wallet(entry.getKey(), entry.getValue()))
+                                .toList())
                 .onCommand(Adopt.class, (state, adopt) -> {
                     Map<String, Long> next = new TreeMap<>(state.balances());
                     long balance = next.computeIfAbsent(

@@ -32,8 +32,9 @@ public final class Wallets extends TypedMachine<Wallets.State> {
                 .onCommand(Deposit.class, Wallets::deposit)
                 .emits(Deposited.class)
                 .onQuery(Balance.class, (state, query) -> state.balances().getOrDefault(query.wallet(), 0L))
-                .onQuery(Total.class, (state, query) -> state.balances().values().stream()
-                        .reduce(0L, Long::sum));
+                .onQuery(
+                        Total.class,
+                        (state, query) -> state.balances().values().stream().reduce(0L, Long::sum));
     }
 
     private static Effect<State, Long> deposit(State state, Deposit deposit) {

@@ -21,8 +21,10 @@ final class WorkQueueSimulationTest {
                 .commands(random -> new Add("mail", Duration.ofMinutes(5)))
                 .commands(random -> new Claim(Duration.ofMinutes(1)))
                 .commands(random -> new Claim(Duration.ofHours(1)))
-                .onReply(Claim.class, (claim, job, random) -> job.filter(any -> random.nextBoolean())
-                        .map(claimed -> new Finish(claimed.id(), claimed.attempt())))
+                .onReply(
+                        Claim.class,
+                        (claim, job, random) -> job.filter(any -> random.nextBoolean())
+                                .map(claimed -> new Finish(claimed.id(), claimed.attempt())))
                 .run();
         assertThat(List.of(report.timers(), report.waiters(), report.events())).allMatch(count -> count > 0);
         // end simulation

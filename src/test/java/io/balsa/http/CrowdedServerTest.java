@@ -160,9 +160,12 @@ final class CrowdedServerTest {
     }
 
     private void awaitWaiting(int count) throws Exception {
-        Waiting.await(count + " requests wait", () -> ask("GET /metrics")
-                .lines()
-                .anyMatch(line -> line.startsWith("raft_http_waiting_requests") && line.endsWith(" " + count + ".0")));
+        Waiting.await(
+                count + " requests wait",
+                () -> ask("GET /metrics")
+                        .lines()
+                        .anyMatch(line ->
+                                line.startsWith("raft_http_waiting_requests") && line.endsWith(" " + count + ".0")));
     }
 
     private void put(String key, String value) throws IOException {

@@ -150,22 +150,27 @@ final class OpenApiTest {
 
     @Test
     void everyWordInBracesIsAParameter() {
-        withSets.get("paths").properties().forEach(path -> path.getValue().forEach(operation -> {
-            long inPath = operation.path("parameters").findValuesAsText("in").stream()
-                    .filter("path"::equals)
-                    .count();
-            assertThat(inPath)
-                    .as(path.getKey())
-                    .isEqualTo(path.getKey().chars().filter(c -> c == '{').count());
-        }));
+        withSets.get("paths")
+                .properties()
+                .forEach(path -> path.getValue().forEach(operation -> {
+                    long inPath = operation.path("parameters").findValuesAsText("in").stream()
+                            .filter("path"::equals)
+                            .count();
+                    assertThat(inPath)
+                            .as(path.getKey())
+                            .isEqualTo(
+                                    path.getKey().chars().filter(c -> c == '{').count());
+                }));
     }
 
     @Test
     void everyReferenceLeadsSomewhere() {
-        assertThat(withSets.findValuesAsText("$ref")).hasSizeGreaterThan(20).allSatisfy(reference -> assertThat(
-                        withSets.at(reference.substring(1)).isMissingNode())
-                .as(reference)
-                .isFalse());
+        assertThat(withSets.findValuesAsText("$ref"))
+                .hasSizeGreaterThan(20)
+                .allSatisfy(reference -> assertThat(
+                                withSets.at(reference.substring(1)).isMissingNode())
+                        .as(reference)
+                        .isFalse());
     }
 
     static List<Route> routes() {

@@ -246,8 +246,9 @@ final class BackupSenderTest {
         SnapshotStore restored = new SnapshotStore(folder, "new", "main");
         assertThat(restored.list().get(0).sessions()).isLessThan(original.sessions() - reply.length);
         restored.restore(
-                new EntryId(80, 1), in -> sessions.read(new DataInputStream(in)), in -> assertThat(in.readAllBytes())
-                        .isEqualTo(STATE));
+                new EntryId(80, 1),
+                in -> sessions.read(new DataInputStream(in)),
+                in -> assertThat(in.readAllBytes()).isEqualTo(STATE));
         assertThat(sessions.apply(new Payload.Command(5, 1, 1, new byte[] {-1})).status())
                 .isEqualTo(ClientReply.Status.SETTLED);
     }

@@ -53,8 +53,9 @@ final class NodeCommandTest {
         Path file = Files.writeString(folder.resolve("node.conf"), "raft.node-id = n\nraft.colour = blue\n");
 
         assertThat(run(file.toString(), "--check")).isEqualTo(6);
-        assertThat(err.toString().lines()).hasSize(3).allSatisfy(line -> assertThat(line)
-                .startsWith(folder + "/node.conf"));
+        assertThat(err.toString().lines())
+                .hasSize(3)
+                .allSatisfy(line -> assertThat(line).startsWith(folder + "/node.conf"));
         assertThat(out.toString()).isEmpty();
     }
 

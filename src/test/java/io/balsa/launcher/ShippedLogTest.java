@@ -30,9 +30,10 @@ final class ShippedLogTest {
                 written(name, log -> log.warn("no {}", "price", failure)),
                 written(name, log -> log.atError().setCause(failure).log("no price")));
 
-        assertThat(logs).allSatisfy(log -> assertThat(log)
-                .containsOnlyOnce("no price")
-                .contains("IllegalStateException: outer\n\tat ", "Caused by: java.io.IOException: inner"));
+        assertThat(logs)
+                .allSatisfy(log -> assertThat(log)
+                        .containsOnlyOnce("no price")
+                        .contains("IllegalStateException: outer\n\tat ", "Caused by: java.io.IOException: inner"));
     }
 
     @Test

@@ -195,9 +195,12 @@ final class MachineActorTest {
 
     private void awaitCommand(String name) {
         try (LogSubscription log = NODE.cluster().client().machine("board").subscribe(firstIndex)) {
-            NODE.cluster().await("the log has " + name, () -> join(log.next(Duration.ofSeconds(1))).stream()
-                    .flatMap(entry -> entry.command().stream())
-                    .anyMatch(command -> new String(command, UTF_8).contains(name)));
+            NODE.cluster()
+                    .await(
+                            "the log has " + name,
+                            () -> join(log.next(Duration.ofSeconds(1))).stream()
+                                    .flatMap(entry -> entry.command().stream())
+                                    .anyMatch(command -> new String(command, UTF_8).contains(name)));
         }
     }
 

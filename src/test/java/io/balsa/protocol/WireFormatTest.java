@@ -125,10 +125,12 @@ final class WireFormatTest {
                 Rpc.class, Hello.class, ClientRequest.class, ClientReply.class, AdminRequest.class, AdminReply.class);
         List<Class<?>> tried = messages().<Class<?>>map(Object::getClass).toList();
 
-        assertThat(remote.flatMap(WireFormatTest::kinds)).isNotEmpty().allSatisfy(kind -> assertThat(tried)
-                .contains(kind));
-        assertThat(tried).as("MessageSerializer reads these packages strictly").allMatch(kind -> kind.getName()
-                .startsWith("io.balsa.protocol."));
+        assertThat(remote.flatMap(WireFormatTest::kinds))
+                .isNotEmpty()
+                .allSatisfy(kind -> assertThat(tried).contains(kind));
+        assertThat(tried)
+                .as("MessageSerializer reads these packages strictly")
+                .allMatch(kind -> kind.getName().startsWith("io.balsa.protocol."));
     }
 
     @Test
@@ -170,9 +172,10 @@ final class WireFormatTest {
         try {
             Serialization serialization = SerializationExtension.get(other.system());
             List<Object> sent = messages().filter(Rpc.class::isInstance).toList();
-            assertThat(sent).isNotEmpty().allSatisfy(message -> assertThat(
-                            serialization.serialize(message).get())
-                    .isEqualTo(encoded(message)));
+            assertThat(sent)
+                    .isNotEmpty()
+                    .allSatisfy(message ->
+                            assertThat(serialization.serialize(message).get()).isEqualTo(encoded(message)));
         } finally {
             other.shutdownTestKit();
         }

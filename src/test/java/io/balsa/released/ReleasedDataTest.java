@@ -47,8 +47,9 @@ final class ReleasedDataTest {
     }
 
     static Stream<Arguments> folders() {
-        return Release.all().stream().flatMap(release -> release.data().entrySet().stream()
-                .map(folder -> Arguments.of(release, folder.getKey(), folder.getValue())));
+        return Release.all().stream()
+                .flatMap(release -> release.data().entrySet().stream()
+                        .map(folder -> Arguments.of(release, folder.getKey(), folder.getValue())));
     }
 
     @ParameterizedTest(name = "{1} of {0}")
@@ -85,9 +86,11 @@ final class ReleasedDataTest {
                 .filteredOn(entry -> entry.index() == wanted.getLong("index"))
                 .singleElement()
                 .extracting(LogEntry::payload)
-                .isInstanceOfSatisfying(Payload.Command.class, command -> assertThat(command.command())
-                        .asString(StandardCharsets.UTF_8)
-                        .contains(wanted.getString("text")));
+                .isInstanceOfSatisfying(
+                        Payload.Command.class,
+                        command -> assertThat(command.command())
+                                .asString(StandardCharsets.UTF_8)
+                                .contains(wanted.getString("text")));
     }
 
     private static Storage open(Release release, SimDisk disk) {

@@ -52,9 +52,14 @@ final class LinkTest {
 
         server.tell(new AppendEntries.Response(voiceOf(N3), term, 0, true, lastPrevious(told), 2, EntryId.NONE));
         List<RaftMessage> fed = server.receivedWithHellos(N3);
-        assertThat(fed).filteredOn(LinkTest::hasEntries).singleElement().satisfies(message -> assertThat(
-                        ((AppendEntries.Request) message).entries().last().index())
-                .isEqualTo(3));
+        assertThat(fed)
+                .filteredOn(LinkTest::hasEntries)
+                .singleElement()
+                .satisfies(message -> assertThat(((AppendEntries.Request) message)
+                                .entries()
+                                .last()
+                                .index())
+                        .isEqualTo(3));
     }
 
     /**

@@ -120,8 +120,10 @@ final class ReplicaUpkeepTest {
         server.pass(3000);
         server.tell(new TimeoutNow(voiceOf(N2), server.term()));
         assertThat(server.role()).isEqualTo(Follower.NAME);
-        assertThat(staleRead()).isInstanceOfSatisfying(ClientReply.Rejected.class, no -> assertThat(no.reason())
-                .isEqualTo(Reason.NOT_LEADER));
+        assertThat(staleRead())
+                .isInstanceOfSatisfying(
+                        ClientReply.Rejected.class,
+                        no -> assertThat(no.reason()).isEqualTo(Reason.NOT_LEADER));
     }
 
     @Test

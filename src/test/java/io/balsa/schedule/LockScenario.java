@@ -62,13 +62,12 @@ final class LockScenario {
 
     private void tryBriefly(SharedLock lock) throws Exception {
         try {
-            Optional<Held> granted =
-                    switch (run.choose(4)) {
-                        case 0 -> lock.tryAcquire();
-                        case 1 -> Optional.of(lock.acquire(Duration.ofMillis(run.choose(40))));
-                        case 2 -> acquireUnlessCancelled(lock);
-                        default -> acquireUnlessInterrupted(lock);
-                    };
+            Optional<Held> granted = switch (run.choose(4)) {
+                case 0 -> lock.tryAcquire();
+                case 1 -> Optional.of(lock.acquire(Duration.ofMillis(run.choose(40))));
+                case 2 -> acquireUnlessCancelled(lock);
+                default -> acquireUnlessInterrupted(lock);
+            };
             granted.ifPresentOrElse(held -> hold(held, false), () -> run.saw("gave up"));
         } catch (TakenException | UnavailableException notHeld) {
             run.saw("gave up");

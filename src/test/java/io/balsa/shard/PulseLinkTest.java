@@ -113,9 +113,10 @@ final class PulseLinkTest {
             }
         }
 
-        assertThat(wire).hasSize(24 / ticksBetweenPulses).allSatisfy(pulse -> assertThat(
-                        pulse.stamp().next())
-                .isEqualTo(ticksBetweenPulses * heartbeat.toMillis()));
+        assertThat(wire)
+                .hasSize(24 / ticksBetweenPulses)
+                .allSatisfy(
+                        pulse -> assertThat(pulse.stamp().next()).isEqualTo(ticksBetweenPulses * heartbeat.toMillis()));
     }
 
     private static Pulses pulsesToSecond(Environment node) {

@@ -22,7 +22,8 @@ final class BusyLeaderTest {
         cluster.runFor(Duration.ofSeconds(1));
 
         assertThat(cluster.awaitAnswer(cluster.submitTo(S1, "late")))
-                .isInstanceOfSatisfying(ClientReply.Rejected.class, refusal -> assertThat(refusal.reason())
-                        .isEqualTo(ClientReply.Reason.BUSY));
+                .isInstanceOfSatisfying(
+                        ClientReply.Rejected.class,
+                        refusal -> assertThat(refusal.reason()).isEqualTo(ClientReply.Reason.BUSY));
     }
 }

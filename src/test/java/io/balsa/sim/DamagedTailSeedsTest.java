@@ -171,8 +171,10 @@ final class DamagedTailSeedsTest {
         }
 
         private boolean haveAllPassed(Map<String, Integer> indexes) {
-            return cluster.nodes().stream().map(this::committedOn).allMatch(committed -> groups.stream()
-                    .allMatch(group -> committed.getOrDefault(group, 0L) > indexes.get(group) + 5));
+            return cluster.nodes().stream()
+                    .map(this::committedOn)
+                    .allMatch(committed -> groups.stream()
+                            .allMatch(group -> committed.getOrDefault(group, 0L) > indexes.get(group) + 5));
         }
 
         /** Lets time pass, and sends commands in the first rounds. */

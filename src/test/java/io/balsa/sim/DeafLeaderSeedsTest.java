@@ -170,8 +170,10 @@ final class DeafLeaderSeedsTest {
     }
 
     private static Group groupOf(Cluster cluster) {
-        return new Group(cluster.environment(), List.copyOf(cluster.ids()), id -> cluster.server(id)
-                .inspection());
+        return new Group(
+                cluster.environment(),
+                List.copyOf(cluster.ids()),
+                id -> cluster.server(id).inspection());
     }
 
     private static Cluster cluster(long seed) {

@@ -51,7 +51,9 @@ final class IdleSeedsTest {
         ShardedNode first = any(cluster.nodes());
         if (disturb(first)) {
             shards.await(
-                    "other leaders than " + first.id(), Duration.ofSeconds(15), () -> cluster.set().groups().stream()
+                    "other leaders than " + first.id(),
+                    Duration.ofSeconds(15),
+                    () -> cluster.set().groups().stream()
                             .allMatch(group -> shards.leader(group)
                                     .filter(leader -> leader != first)
                                     .isPresent()));

@@ -95,8 +95,9 @@ final class PoisonCommandTest {
 
             incident.voters().forEach(id -> incident.install(id, Ledger.Code.SOUND));
             incident.duringFaults(() -> {});
-            incident.voters().stream().filter(this::isHeld).forEach(id -> cluster.crash(id)
-                    .restart(id));
+            incident.voters().stream()
+                    .filter(this::isHeld)
+                    .forEach(id -> cluster.crash(id).restart(id));
 
             expectApplied();
         });
@@ -168,9 +169,10 @@ final class PoisonCommandTest {
         cluster = next.cluster();
         answers.clear();
         cluster.ids().stream().filter(broken).forEach(id -> incident.install(id, BROKEN));
-        cluster.safety().expectPoison(server -> cluster.environment()
-                .runtime()
-                .after(Duration.ofMillis(incident.random().nextInt(500)).toNanos(), () -> restart(server)));
+        cluster.safety()
+                .expectPoison(server -> cluster.environment()
+                        .runtime()
+                        .after(Duration.ofMillis(incident.random().nextInt(500)).toNanos(), () -> restart(server)));
         incident.start();
         client = new PatientClient("poisoner", cluster);
         client.call(Ledger.command("add-1"));

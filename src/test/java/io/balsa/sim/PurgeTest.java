@@ -255,8 +255,9 @@ final class PurgeTest {
     private void start(Duration deadline, boolean onDisk) {
         cluster = new ShardedCluster(1, 3, SET);
         cluster.environment().network().passObjects();
-        cluster.nodes().forEach(node -> node.purgeWithin(deadline, KEEPING_THE_LOG, onDisk)
-                .run(SetRun.Machine::new));
+        cluster.nodes()
+                .forEach(node ->
+                        node.purgeWithin(deadline, KEEPING_THE_LOG, onDisk).run(SetRun.Machine::new));
         cluster.environment()
                 .system()
                 .<Object>boot(
@@ -352,8 +353,9 @@ final class PurgeTest {
 
     private List<String> filesWith(String text) {
         Map<String, SimDisk> folders = new TreeMap<>();
-        cluster.nodes().forEach(node -> Stream.concat(groups(), Stream.of(ShardedNode.REDO))
-                .forEach(folder -> folders.put(node.id().name() + "/" + folder + "/", node.folder(folder))));
+        cluster.nodes()
+                .forEach(node -> Stream.concat(groups(), Stream.of(ShardedNode.REDO))
+                        .forEach(folder -> folders.put(node.id().name() + "/" + folder + "/", node.folder(folder))));
         return folders.entrySet().stream()
                 .flatMap(folder -> folder.getValue().names().stream()
                         .filter(name -> new String(folder.getValue().bytes(name), ISO_8859_1).contains(text))

@@ -80,12 +80,16 @@ final class SessionOrderTest {
     }
 
     private static void assertStatus(ClientReply reply, Status status) {
-        assertThat(reply).isInstanceOfSatisfying(ClientReply.Submitted.class, answer -> assertThat(answer.statuses())
-                .containsExactly(status));
+        assertThat(reply)
+                .isInstanceOfSatisfying(
+                        ClientReply.Submitted.class,
+                        answer -> assertThat(answer.statuses()).containsExactly(status));
     }
 
     private static void assertBusy(ClientReply reply) {
-        assertThat(reply).isInstanceOfSatisfying(ClientReply.Rejected.class, answer -> assertThat(answer.reason())
-                .isEqualTo(Reason.BUSY));
+        assertThat(reply)
+                .isInstanceOfSatisfying(
+                        ClientReply.Rejected.class,
+                        answer -> assertThat(answer.reason()).isEqualTo(Reason.BUSY));
     }
 }

@@ -272,8 +272,9 @@ final class ShardSeedsTest {
         private void loseFolders(ShardedNode node) {
             Predicate<String> groups =
                     any(List.<Predicate<String>>of(any(set.groups())::equals, lost::containsKey, group -> true));
-            node.storedShards().stream().filter(groups).forEach(group -> lost.get(group)
-                    .add(node.id()));
+            node.storedShards().stream()
+                    .filter(groups)
+                    .forEach(group -> lost.get(group).add(node.id()));
             node.lose(groups);
         }
 

@@ -45,12 +45,13 @@ final class ShardsTest {
     void onlyTheNodesOfTheLayoutHaveFoldersAlthoughAllGetMessages() {
         ShardLayout layout = cluster.found();
 
-        assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.storedShards())
-                .hasSize(3)
-                .isEqualTo(IntStream.range(0, SET.count())
-                        .filter(shard -> layout.shards().get(shard).isOn(node.id()))
-                        .mapToObj(SET::group)
-                        .toList()));
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.storedShards())
+                        .hasSize(3)
+                        .isEqualTo(IntStream.range(0, SET.count())
+                                .filter(shard -> layout.shards().get(shard).isOn(node.id()))
+                                .mapToObj(SET::group)
+                                .toList()));
     }
 
     @Test
@@ -307,8 +308,9 @@ final class ShardsTest {
     void belowFormatLevelSixNoNodeSendsAPulseOrPlacesALargeSet() {
         ShardSet small = new ShardSet("accounts", 2, 3);
         ShardedCluster old = new ShardedCluster(1, 3, small);
-        old.nodes().forEach(node -> node.declare("", small, new ShardSet("large", 101, 3))
-                .stayAt(FormatLevel.FIFTH));
+        old.nodes()
+                .forEach(node ->
+                        node.declare("", small, new ShardSet("large", 101, 3)).stayAt(FormatLevel.FIFTH));
         List<Object> sent = new ArrayList<>();
         old.environment().network().addTap(transmission -> sent.add(transmission.message()));
 
@@ -316,8 +318,9 @@ final class ShardsTest {
         old.environment().runtime().runFor(Duration.ofSeconds(5));
 
         assertThat(sent).noneMatch(Pulse.class::isInstance);
-        assertThat(sent.stream().filter(Hello.class::isInstance).flatMap(hello -> ((Hello) hello)
-                        .replica().flatMap(Hello.Replica::shards).stream()))
+        assertThat(sent.stream()
+                        .filter(Hello.class::isInstance)
+                        .flatMap(hello -> ((Hello) hello).replica().flatMap(Hello.Replica::shards).stream()))
                 .isNotEmpty()
                 .allMatch(declared -> declared.sets().equals(List.of(small)));
         assertThat(old.nodes().get(0).layouts()).map(ShardLayout::set).containsExactly(small);

@@ -48,8 +48,9 @@ final class StoppingFollowerTest {
             resigned = true;
             return Behaviors.same();
         });
-        cluster.environment().system().boot("guardian", process -> guardian, ref -> cluster.server(S2)
-                .receive(new Local.Resign(ref)));
+        cluster.environment()
+                .system()
+                .boot("guardian", process -> guardian, ref -> cluster.server(S2).receive(new Local.Resign(ref)));
         cluster.until(() -> resigned, "S2 may stop").crash(S2);
     }
 }

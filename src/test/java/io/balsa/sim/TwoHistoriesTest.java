@@ -138,8 +138,10 @@ final class TwoHistoriesTest {
         cluster.crash(S1).runFor(Duration.ofMinutes(1));
 
         assertThat(leaders()).isEmpty();
-        assertThat(alarms(S2)).singleElement().satisfies(alarm -> assertThat(alarm.problem())
-                .contains("it refuses S1", "(recovered)", "recover has given up its own history"));
+        assertThat(alarms(S2))
+                .singleElement()
+                .satisfies(alarm -> assertThat(alarm.problem())
+                        .contains("it refuses S1", "(recovered)", "recover has given up its own history"));
         cluster.restart(S1).runFor(A_WHILE).expect(S1).leads().committed("a", "b", "c");
     }
 

@@ -19,7 +19,8 @@ final class TroubleshootingPageTest {
                 .map(found -> found.group(1))
                 .toList();
 
-        assertThat(messages).hasSizeGreaterThan(20).allSatisfy(message -> assertThat(program)
-                .contains(message));
+        assertThat(messages)
+                .hasSizeGreaterThan(20)
+                .allSatisfy(message -> assertThat(program).contains(message));
     }
 }

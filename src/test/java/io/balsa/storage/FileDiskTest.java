@@ -157,9 +157,11 @@ final class FileDiskTest {
 
         assertThat(permissions(shared)).isEqualTo("rwxr-xr-x");
         try (Stream<Path> made = Files.walk(shared).skip(1)) {
-            assertThat(made.toList()).hasSizeGreaterThan(5).allSatisfy(path -> assertThat(permissions(path))
-                    .as("%s", path)
-                    .isEqualTo(Files.isDirectory(path) ? "rwx------" : "rw-------"));
+            assertThat(made.toList())
+                    .hasSizeGreaterThan(5)
+                    .allSatisfy(path -> assertThat(permissions(path))
+                            .as("%s", path)
+                            .isEqualTo(Files.isDirectory(path) ? "rwx------" : "rw-------"));
         }
     }
 

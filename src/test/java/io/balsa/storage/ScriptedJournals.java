@@ -47,8 +47,8 @@ final class ScriptedJournals {
         environment.runtime().silenceDeadProcesses();
         environment.slowDisks(Duration.ofMillis(2));
         random = environment.random();
-        shards = Stream.generate(
-                        () -> new SimDisk().among(name -> Optional.of(redo).filter(any -> name.equals(REDO))))
+        shards = Stream.generate(() ->
+                        new SimDisk().among(name -> Optional.of(redo).filter(any -> name.equals(REDO))))
                 .limit(3)
                 .map(disk -> new ScriptedShard(disk, random))
                 .toList();

@@ -227,8 +227,9 @@ public final class Depot {
         protected DiskHandlers handlers() {
             DiskHandlers first = newHandlers()
                     .onCommandWithEffect(Put.class, (store, put, origin) -> put(in(store), put, origin, version))
-                    .onQuery(Stock.class, (view, stock) -> items.get(view, stock.shelf())
-                            .orElse(0L));
+                    .onQuery(
+                            Stock.class,
+                            (view, stock) -> items.get(view, stock.shelf()).orElse(0L));
             return version == 1
                     ? first
                     : withTimer(withEffects(first)).after(new OnDisk(version - 1), (old, store) -> {});

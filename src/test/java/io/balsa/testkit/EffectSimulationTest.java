@@ -43,10 +43,14 @@ final class EffectSimulationTest {
         @Override
         protected DiskHandlers handlers() {
             return newHandlers()
-                    .onCommandWithEffect(Remind.class, (store, remind, origin) -> Effect.reply(0L)
-                            .thenStartTimer("at-" + origin.index(), new Due(), Duration.ofDays(1)))
-                    .onTimer(Due.class, (store, due, origin) -> Effect.none()
-                            .thenEmit(new Reminded(UUID.randomUUID().toString())))
+                    .onCommandWithEffect(
+                            Remind.class,
+                            (store, remind, origin) -> Effect.reply(0L)
+                                    .thenStartTimer("at-" + origin.index(), new Due(), Duration.ofDays(1)))
+                    .onTimer(
+                            Due.class,
+                            (store, due, origin) -> Effect.none()
+                                    .thenEmit(new Reminded(UUID.randomUUID().toString())))
                     .emits(Reminded.class);
         }
     }
@@ -61,9 +65,11 @@ final class EffectSimulationTest {
         @Override
         protected Handlers<Count> handlers() {
             return newHandlers()
-                    .onCommand(Remind.class, (count, remind) -> Effect.persist(new Count(count.value() + 1))
-                            .thenUnstash("gate")
-                            .thenReply(count.value()))
+                    .onCommand(
+                            Remind.class,
+                            (count, remind) -> Effect.persist(new Count(count.value() + 1))
+                                    .thenUnstash("gate")
+                                    .thenReply(count.value()))
                     .onCommand(Wait.class, (count, wait, origin) -> await(count, origin.index()))
                     .onCommand(Forget.class, (count, forget) -> Effect.none());
         }

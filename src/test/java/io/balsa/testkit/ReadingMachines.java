@@ -88,8 +88,9 @@ public final class ReadingMachines {
             entry(
                     "a random number, with UUID.randomUUID",
                     () -> new SimpleMeterRegistry().timer("rule").recordCallable(() -> UUID.randomUUID())),
-            entry("or process, with Runtime.getRuntime", () -> Runtime.getRuntime()
-                    .availableProcessors()),
+            entry(
+                    "or process, with Runtime.getRuntime",
+                    () -> Runtime.getRuntime().availableProcessors()),
             entry("the file pom.xml, with Files.readString", () -> Files.readString(Path.of("pom.xml"))),
             entry("the file absent, with File.exists", () -> new File("absent").exists()));
 
@@ -100,15 +101,19 @@ public final class ReadingMachines {
             entry("money", () -> NumberFormat.getCurrencyInstance(Locale.US).format(1) + Currency.getInstance("EUR")),
             entry("a named zone", () -> NOON.atZone(ZoneId.of("Europe/Berlin")).toString()),
             entry("digits", () -> ofPattern("yyyy-MM-dd 'week' HH").format(NOON.atZone(ZoneOffset.UTC))),
-            entry("names", () -> DateTimeFormatter.ofPattern("EEE MMM z", Locale.US)
-                    .format(NOON.atZone(ZoneId.of("Asia/Tokyo")))),
+            entry(
+                    "names",
+                    () -> DateTimeFormatter.ofPattern("EEE MMM z", Locale.US)
+                            .format(NOON.atZone(ZoneId.of("Asia/Tokyo")))),
             entry("charsets", () -> URLEncoder.encode("a b", UTF_8).getBytes(Charset.forName("windows-1252"))),
             entry("hashes", () -> MessageDigest.getInstance("SHA-256").digest()),
             entry("a seed", () -> new Random(1).nextGaussian()),
             entry("a skip list", () -> new ConcurrentSkipListMap<>(Map.of(1, 1)).put(2, 2)),
-            entry("a resource", () -> ReadingMachines.class
-                    .getResourceAsStream("/reference.conf")
-                    .readAllBytes()),
+            entry(
+                    "a resource",
+                    () -> ReadingMachines.class
+                            .getResourceAsStream("/reference.conf")
+                            .readAllBytes()),
             entry("Jackson", () -> new ObjectMapper().findAndRegisterModules().writeValueAsString(Map.of("a", NOON))),
             entry("PCollections", () -> HashTreePMap.singleton(1, 1).plus(2, 2)),
             entry("Guava", () -> Hashing.murmur3_128().hashInt(1)),
@@ -215,9 +220,11 @@ public final class ReadingMachines {
         protected Handlers<Count> handlers() {
             return newHandlers()
                     .after(new Runner(), count -> new Count(count.runs() + read("a migration")))
-                    .onCommand(Start.class, (count, start) -> Effect.persist(new Count(Limits.MOST))
-                            .thenStartTimer("bell", new Ring(), Duration.ofMillis(1))
-                            .thenReply(true))
+                    .onCommand(
+                            Start.class,
+                            (count, start) -> Effect.persist(new Count(Limits.MOST))
+                                    .thenStartTimer("bell", new Ring(), Duration.ofMillis(1))
+                                    .thenReply(true))
                     .onTimer(Ring.class, (count, ring) -> Effect.persist(new Count(read("a timer"))))
                     .onQuery(Ask.class, (count, ask) -> read("a query"));
         }

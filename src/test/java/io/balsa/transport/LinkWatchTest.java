@@ -174,8 +174,10 @@ final class LinkWatchTest {
         name(sender, "peer.test", 2);
         way.remote().tell("astray", ActorRef.noSender());
         way.receiver()
-                .awaitAssert(PATIENCE, () -> assertThat(PeerPort.of(stranger).controlConnections())
-                        .containsKey(uid(sender)));
+                .awaitAssert(
+                        PATIENCE,
+                        () -> assertThat(PeerPort.of(stranger).controlConnections())
+                                .containsKey(uid(sender)));
 
         name(sender, "peer.test", 3);
 

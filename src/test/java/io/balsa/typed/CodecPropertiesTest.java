@@ -48,10 +48,12 @@ final class CodecPropertiesTest {
 
     private static Optional<String> firstFault(
             Codec<Object> codec, Generated generated, Use use, SplittableRandom random) {
-        return CodecTrials.verdictOn(codec).flaws().stream().findFirst().or(() -> LongStream.range(0, VALUES)
-                .mapToObj(any -> generated.values().apply(random))
-                .flatMap(value -> fault(codec, value, use).stream())
-                .findFirst());
+        return CodecTrials.verdictOn(codec).flaws().stream()
+                .findFirst()
+                .or(() -> LongStream.range(0, VALUES)
+                        .mapToObj(any -> generated.values().apply(random))
+                        .flatMap(value -> fault(codec, value, use).stream())
+                        .findFirst());
     }
 
     /** A request may be refused for an empty {@code Optional} in a collection, which is a null in its JSON. */

@@ -59,8 +59,9 @@ public final class Lots extends TypedMachine<Lots.State> {
     @Override
     protected Handlers<State> handlers() {
         return change.apply(newHandlers()
-                .onCommand(Clear.class, (state, clear) -> Effect.persist(emptyState())
-                        .thenReply(true))
+                .onCommand(
+                        Clear.class,
+                        (state, clear) -> Effect.persist(emptyState()).thenReply(true))
                 .onQuery(Has.class, (state, has) -> state.lots().contains(has.id()))
                 .readyWhen(Has.class, (state, has) -> state.lots().contains(has.id())));
     }

@@ -77,8 +77,9 @@ final class NextVersionTest {
                     .emits(Later.Note.class)
                     .onCommandWithEffect(
                             Scripted.Hold.class, (store, hold, origin, date) -> Effect.reply(date.toString()))
-                    .onSessionEnded(Scripted.Hold.class, (store, origin, date) -> Effect.none()
-                            .thenEmit(new Scripted.Note(date.toString())))
+                    .onSessionEnded(
+                            Scripted.Hold.class,
+                            (store, origin, date) -> Effect.none().thenEmit(new Scripted.Note(date.toString())))
                     .mapEvents(
                             Scripted.Note.class,
                             Later.Note.class,
@@ -123,8 +124,9 @@ final class NextVersionTest {
                                 Later.Note.class,
                                 (state, note) -> new Later.Note(note.text(), Optional.of(state.tokens())))
                         .migrateTimers(Scripted.Alarm.class, alarm -> new Later.Bell(alarm.script()))
-                        .onTimer(Later.Bell.class, (state, bell) -> Effect.persist(state)
-                                .thenEmit(new Scripted.Note(bell.text())))));
+                        .onTimer(
+                                Later.Bell.class,
+                                (state, bell) -> Effect.persist(state).thenEmit(new Scripted.Note(bell.text())))));
         kit.runCommand(new Scripted.Do("add 2; emit a; start b 10 rings; at c 0 now"));
         kit.timePasses(MINUTE);
 
@@ -139,9 +141,11 @@ final class NextVersionTest {
     @Test
     void anInheritedHandlerMayStartATimerOfAStillEarlierVersion() {
         MachineTestKit<OnHeap> kit = MachineTestKit.of(() -> new OnHeap(
-                new Scripted.OnHeap(second -> second.onCommand(Scripted.Do.class, (state, any) -> Effect.persist(state)
-                                .thenStartTimer("a", new Later.Bell("rings"), MINUTE)
-                                .thenReply(""))
+                new Scripted.OnHeap(second -> second.onCommand(
+                                Scripted.Do.class,
+                                (state, any) -> Effect.persist(state)
+                                        .thenStartTimer("a", new Later.Bell("rings"), MINUTE)
+                                        .thenReply(""))
                         .migrateTimers(Later.Bell.class, bell -> new Scripted.Alarm("emit " + bell.text()))),
                 third -> third));
         kit.runCommand(new Scripted.Do(""));
@@ -162,9 +166,11 @@ final class NextVersionTest {
             protected Handlers<Long> handlers() {
                 return newHandlers()
                         .after(new Orders(), same -> same)
-                        .onCommand(Orders.Order.class, (count, order) -> Effect.persist(count)
-                                .thenEmit(new Orders.Ordered("old"))
-                                .thenReply(count));
+                        .onCommand(
+                                Orders.Order.class,
+                                (count, order) -> Effect.persist(count)
+                                        .thenEmit(new Orders.Ordered("old"))
+                                        .thenReply(count));
             }
         });
         kit.runCommand(new Orders.Order(1));

@@ -61,8 +61,9 @@ final class RestoredMachineTest {
         @Override
         protected Handlers<Long> handlers() {
             return newHandlers()
-                    .onCommand(RestoredMachineTest.Pay.class, (sum, pay) -> Effect.persist(sum + pay.cents())
-                            .thenReply(sum + pay.cents()));
+                    .onCommand(
+                            RestoredMachineTest.Pay.class,
+                            (sum, pay) -> Effect.persist(sum + pay.cents()).thenReply(sum + pay.cents()));
         }
     }
 

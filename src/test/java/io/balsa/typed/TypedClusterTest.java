@@ -46,8 +46,8 @@ final class TypedClusterTest {
         }
 
         static Adder upTo(int newest) {
-            return new Adder(
-                    first -> newest == 1 ? first : first.after(upTo(newest - 1), sum -> new Sum(sum.value() * 10)));
+            return new Adder(first ->
+                    newest == 1 ? first : first.after(upTo(newest - 1), sum -> new Sum(sum.value() * 10)));
         }
 
         static Supplier<Adder> only(int version) {

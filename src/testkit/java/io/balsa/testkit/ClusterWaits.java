@@ -77,16 +77,19 @@ record ClusterWaits(TestCluster cluster, Duration limit) {
 
     /** Waits until each running node knows the layout of these sets, and has heard of their leaders. */
     void untilPlaced(Set<String> sets) {
-        until("the sets " + sets + " are placed", Optional.empty(), () -> Optional.of(sets)
-                .filter(any -> running().allMatch(own -> isPlaced(sets, own.map()))));
+        until(
+                "the sets " + sets + " are placed",
+                Optional.empty(),
+                () -> Optional.of(sets).filter(any -> running().allMatch(own -> isPlaced(sets, own.map()))));
     }
 
     private static boolean isPlaced(Set<String> sets, ShardMap map) {
-        return sets.stream().allMatch(name -> map.sharding()
-                .layout(name)
-                .filter(layout ->
-                        map.leaders().keySet().containsAll(layout.set().groups()))
-                .isPresent());
+        return sets.stream()
+                .allMatch(name -> map.sharding()
+                        .layout(name)
+                        .filter(layout ->
+                                map.leaders().keySet().containsAll(layout.set().groups()))
+                        .isPresent());
     }
 
     private Stream<LocalShards> running() {

@@ -93,8 +93,9 @@ final class NodeStates {
     }
 
     private static boolean runNewestCommonVersions(List<Status> all) {
-        return all.stream().flatMap(own -> own.versions().stream()).allMatch(version -> all.stream()
-                .anyMatch(own -> newest(own, version.machine()) <= version.played()));
+        return all.stream()
+                .flatMap(own -> own.versions().stream())
+                .allMatch(version -> all.stream().anyMatch(own -> newest(own, version.machine()) <= version.played()));
     }
 
     /** A machine without versions runs version 1. */

@@ -373,9 +373,11 @@ public final class TestCluster implements AutoCloseable {
     public void setDate(Instant date) {
         long millis = TestClock.checked(date, date());
         clock.set(millis + TestClock.MARGIN);
-        await("the leaders have applied the date " + date, () -> nodes.stream()
-                .flatMap(node -> node.process().stream())
-                .allMatch(running -> running.hasAppliedAsLeader(millis)));
+        await(
+                "the leaders have applied the date " + date,
+                () -> nodes.stream()
+                        .flatMap(node -> node.process().stream())
+                        .allMatch(running -> running.hasAppliedAsLeader(millis)));
     }
 
     /**

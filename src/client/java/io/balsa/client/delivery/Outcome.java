@@ -21,12 +21,11 @@ public sealed interface Outcome<T> {
     record Refused<T>(Refusal refusal, String reason) implements Outcome<T> {
         /** Returns the outcome of a committed command that no replica has applied, in this attempt or another. */
         static <T> Refused<T> of(RefusedCommand command) {
-            Refusal refusal =
-                    switch (command.cause()) {
-                        case QUOTA -> Refusal.QUOTA;
-                        case SKIPPED -> Refusal.SKIPPED;
-                        case SESSIONS_FULL -> Refusal.SESSIONS_FULL;
-                    };
+            Refusal refusal = switch (command.cause()) {
+                case QUOTA -> Refusal.QUOTA;
+                case SKIPPED -> Refusal.SKIPPED;
+                case SESSIONS_FULL -> Refusal.SESSIONS_FULL;
+            };
             return new Refused<>(refusal, "not applied: " + command.problem() + "; " + command.nextStep());
         }
 

@@ -100,10 +100,12 @@ public final class RequestDispatcher {
         if (isIdle()) {
             return;
         }
-        Optional<Endpoint> leader = endpoints.leader(context.nanos()).filter(known -> context.target()
-                .known());
-        Optional<Endpoint> anyServer = endpoints.anyServer(context.nanos()).filter(known -> context.target()
-                .known());
+        Optional<Endpoint> leader = endpoints
+                .leader(context.nanos())
+                .filter(known -> context.target().known());
+        Optional<Endpoint> anyServer = endpoints
+                .anyServer(context.nanos())
+                .filter(known -> context.target().known());
         leader.ifPresent(endpoint -> sender.sendToLeader(endpoint, context));
         anyServer.ifPresent(endpoint -> sender.sendToAnyServer(endpoint, context));
         if ((leader.isEmpty() && wantsLeader()) || anyServer.isEmpty()) {

@@ -85,19 +85,17 @@ final class Handshake {
 
     private static ConnectFailure refusal(HttpAnswer answer, boolean hasToken) {
         String begin = "it answers " + answer.status() + ": ";
-        String why =
-                switch (answer.status()) {
-                    case 301, 302, 303, 307, 308 ->
-                        "it redirects to " + answer.header("Location").replaceAll("[^!-~]", "?")
-                                + "; name that address instead, without " + WebSocket.PATH;
-                    case 401 ->
-                        hasToken
-                                ? "the token is not known there; use one of its raft.http.token-file"
-                                : ClientCredentials.ADVICE;
-                    case 404 ->
-                        "it is no node or too old for this client, or a proxy has no route for this host and path";
-                    default -> detail(answer).orElse("check the rules of the proxy there, and that it reaches a node");
-                };
+        String why = switch (answer.status()) {
+            case 301, 302, 303, 307, 308 ->
+                "it redirects to " + answer.header("Location").replaceAll("[^!-~]", "?")
+                        + "; name that address instead, without " + WebSocket.PATH;
+            case 401 ->
+                hasToken
+                        ? "the token is not known there; use one of its raft.http.token-file"
+                        : ClientCredentials.ADVICE;
+            case 404 -> "it is no node or too old for this client, or a proxy has no route for this host and path";
+            default -> detail(answer).orElse("check the rules of the proxy there, and that it reaches a node");
+        };
         boolean denied = answer.status() == 401 || answer.status() == 403;
         return new ConnectFailure(begin + why, denied ? Optional.of(Refusal.DENIED) : Optional.empty());
     }

@@ -20,10 +20,12 @@ public record ReaderList(long newest, long kept, long bytes, List<Row> rows) {
                 .number(newest)
                 .number(kept)
                 .number(bytes)
-                .list(rows, (out, row) -> out.text(row.name())
-                        .number(row.confirmed())
-                        .number(row.behind())
-                        .number(row.lagMillis()))
+                .list(
+                        rows,
+                        (out, row) -> out.text(row.name())
+                                .number(row.confirmed())
+                                .number(row.behind())
+                                .number(row.lagMillis()))
                 .end();
     }
 

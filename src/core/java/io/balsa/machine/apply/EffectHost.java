@@ -50,11 +50,15 @@ final class EffectHost {
         this.sessions = sessions;
         this.store = store;
         HostedMachines all = context.parts().machine().members();
-        all.versioned().forEach((name, one) -> one.effects().ifPresent(effects -> {
-            effects.named(name);
-            machines.add(new Named(
-                    name, one.code() == all.main().code(), one.withSchemas().orElseThrow(), effects));
-        }));
+        all.versioned()
+                .forEach((name, one) -> one.effects().ifPresent(effects -> {
+                    effects.named(name);
+                    machines.add(new Named(
+                            name,
+                            one.code() == all.main().code(),
+                            one.withSchemas().orElseThrow(),
+                            effects));
+                }));
         if (DateUse.of(context.parts().machine().code()) == DateUse.NONE) {
             context.parts().applied().reachesDate(SessionMachine.NEVER);
         }

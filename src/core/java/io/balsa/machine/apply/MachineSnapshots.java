@@ -164,8 +164,10 @@ final class MachineSnapshots {
     /** Returns a part that is written only if the present states would come back from it. */
     private SnapshotPart afterReadBack(SnapshotPart part) {
         Map<String, Supplier<Optional<String>>> trials = new TreeMap<>();
-        machine.members().versioned().forEach((name, one) -> one.withSchemas()
-                .ifPresent(typed -> trials.put(name, typed.captureReadBack())));
+        machine.members()
+                .versioned()
+                .forEach(
+                        (name, one) -> one.withSchemas().ifPresent(typed -> trials.put(name, typed.captureReadBack())));
         return Interrupts.clearing(out -> {
             trials.forEach((name, trial) -> trial.get().ifPresent(loss -> refuse(name, loss)));
             writeIfSupported(part, out);
@@ -203,8 +205,9 @@ final class MachineSnapshots {
         inProgress = false;
         waitsAfterFailure = size.isEmpty();
         size.ifPresentOrElse(policy::saved, policy::failed);
-        size.ifPresentOrElse(saved -> store.snapshotSaved(), () -> context.timers()
-                .startSingleTimer(retry, parts.limits().retry()));
+        size.ifPresentOrElse(
+                saved -> store.snapshotSaved(),
+                () -> context.timers().startSingleTimer(retry, parts.limits().retry()));
     }
 
     /** Allows snapshots again after a failed one, and takes one if it is due. */

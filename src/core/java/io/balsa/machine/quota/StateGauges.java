@@ -87,13 +87,14 @@ public final class StateGauges {
 
     StateGauges(HostedMachines machines) {
         this.machines = machines;
-        machines.versioned().forEach((name, machine) -> machine.withSchemas()
-                .flatMap(SchemaMachine::measurable)
-                .map(StateGauge::new)
-                .ifPresent(gauge -> {
-                    byName.put(name, gauge);
-                    byMachine.put(machine, gauge);
-                }));
+        machines.versioned()
+                .forEach((name, machine) -> machine.withSchemas()
+                        .flatMap(SchemaMachine::measurable)
+                        .map(StateGauge::new)
+                        .ifPresent(gauge -> {
+                            byName.put(name, gauge);
+                            byMachine.put(machine, gauge);
+                        }));
         this.all = byName.values().toArray(StateGauge[]::new);
     }
 

@@ -44,12 +44,13 @@ public final class MachineCodes {
         HostedMachines machines = HostedMachines.of(all);
         List<MachineVersion> versions = SupportedVersions.of(all).machines();
         List<MachineCode.Schema> schemas = new ArrayList<>();
-        machines.versioned().forEach((name, hosted) -> hosted.withSchemas().ifPresent(typed -> {
-            for (int version = typed.oldestVersion(); version <= typed.newestVersion(); version++) {
-                Optional<Long> keys = isShard ? Optional.of(hashOfKeys(typed, version)) : Optional.empty();
-                schemas.add(new MachineCode.Schema(name, version, hash(typed, version), keys));
-            }
-        }));
+        machines.versioned()
+                .forEach((name, hosted) -> hosted.withSchemas().ifPresent(typed -> {
+                    for (int version = typed.oldestVersion(); version <= typed.newestVersion(); version++) {
+                        Optional<Long> keys = isShard ? Optional.of(hashOfKeys(typed, version)) : Optional.empty();
+                        schemas.add(new MachineCode.Schema(name, version, hash(typed, version), keys));
+                    }
+                }));
         List<String> names = Stream.concat(
                         machines.sections().containsKey(KEYS) ? Stream.of(Digests.MAIN) : Stream.empty(),
                         machines.names().stream().filter(name -> !name.isEmpty() && !name.startsWith(BUILT_IN)))

@@ -73,8 +73,9 @@ public final class ReplayTrial implements Consumer<LogEntry> {
 
     private void read(long index, byte[] command) {
         Encoding encoding = encodings.get(MachineAddress.isIn(command) ? MachineAddress.name(command) : Digests.MAIN);
-        Optional<Boolean> decodes = Optional.ofNullable(encoding).flatMap(typed -> typed.decodes()
-                .inReplay(machines.contentOf(command), formatLevel, before.wasRefused(index)));
+        Optional<Boolean> decodes = Optional.ofNullable(encoding)
+                .flatMap(typed ->
+                        typed.decodes().inReplay(machines.contentOf(command), formatLevel, before.wasRefused(index)));
         if (decodes.equals(Optional.of(true)) && before.wasRefused(index) && !isForeign(encoding, command)) {
             throw ReplayCheck.wouldApply(index);
         } else if (before.wasRefused(index)) {

@@ -116,8 +116,9 @@ public final class AdmissionCheck extends AbstractBehavior<AdmissionCheck.Comman
         own.peers().forEach(peer -> others.put(peer.node(), peer.address()));
         others.remove(own.node());
         refusals.keySet().retainAll(others.keySet());
-        others.values().forEach(address -> ArteryLink.to(address, getContext())
-                .probe(new AdminRequest.GetCondition(target(), 1, answers)));
+        others.values()
+                .forEach(address -> ArteryLink.to(address, getContext())
+                        .probe(new AdminRequest.GetCondition(target(), 1, answers)));
         if (refusals.size() * 2 > others.size()) {
             report();
         }

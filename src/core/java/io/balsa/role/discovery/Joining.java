@@ -94,9 +94,12 @@ public final class Joining {
 
     /** Begins to greet the voters that a peer has named, because the leader may be any voter and not only a founder. */
     private void greetVoters(NodeId informant, List<String> voters) {
-        voters.stream().filter(NodeId::isOne).map(NodeId::of).forEach(voter -> discovery
-                .flatMap(settings -> settings.addressOf(voter))
-                .ifPresent(address -> node.peers().seek(voter, address)));
+        voters.stream()
+                .filter(NodeId::isOne)
+                .map(NodeId::of)
+                .forEach(voter -> discovery
+                        .flatMap(settings -> settings.addressOf(voter))
+                        .ifPresent(address -> node.peers().seek(voter, address)));
         if (!reported && !voters.isEmpty()) {
             reported = true;
             node.logger()

@@ -60,9 +60,10 @@ public final class MemberAddresses {
         Stream.of(used, fromUsed, fromElsewhere)
                 .forEach(byMember -> byMember.keySet().retainAll(next.members().keySet()));
         differing.clear();
-        next.members().forEach((member, address) -> inSettings(member)
-                .filter(own -> !isSame(own, address))
-                .ifPresent(own -> differing.put(member, own)));
+        next.members()
+                .forEach((member, address) -> inSettings(member)
+                        .filter(own -> !isSame(own, address))
+                        .ifPresent(own -> differing.put(member, own)));
     }
 
     private Optional<String> inSettings(NodeId member) {
@@ -134,9 +135,12 @@ public final class MemberAddresses {
         SortedMap<NodeId, String> all = new TreeMap<>(configuration.members());
         all.putAll(used);
         SortedMap<NodeId, String> exclusive = new TreeMap<>(all);
-        exclusive.entrySet().removeIf(one -> Stream.of(all, differing, configuration.members())
-                .flatMap(addresses -> addresses.entrySet().stream())
-                .anyMatch(other -> !other.getKey().equals(one.getKey()) && isSame(other.getValue(), one.getValue())));
+        exclusive
+                .entrySet()
+                .removeIf(one -> Stream.of(all, differing, configuration.members())
+                        .flatMap(addresses -> addresses.entrySet().stream())
+                        .anyMatch(other ->
+                                !other.getKey().equals(one.getKey()) && isSame(other.getValue(), one.getValue())));
         return exclusive;
     }
 

@@ -85,9 +85,11 @@ public final class Followers {
         });
         if (node.log().configurationIndex() <= node.commitIndex()) {
             Duration keptFor = node.clock().electionTimeout().max();
-            followers.values().removeIf(progress -> progress.removedSince()
-                    .filter(since -> !node.clock().isWithin(keptFor, since))
-                    .isPresent());
+            followers
+                    .values()
+                    .removeIf(progress -> progress.removedSince()
+                            .filter(since -> !node.clock().isWithin(keptFor, since))
+                            .isPresent());
         }
     }
 

@@ -82,8 +82,10 @@ public final class BackupStream implements Iterator<byte[]>, AutoCloseable {
             return piece;
         } else if (snapshot.filter(OpenSnapshot::hasNext).isPresent()) {
             return encode(
-                    Backup.SNAPSHOT, rewritten.map(RewrittenSnapshot::next).orElseGet(() -> snapshot.get()
-                            .next(pieceBytes)));
+                    Backup.SNAPSHOT,
+                    rewritten
+                            .map(RewrittenSnapshot::next)
+                            .orElseGet(() -> snapshot.get().next(pieceBytes)));
         } else if (nextIndex <= lastIndex()) {
             return entries();
         }

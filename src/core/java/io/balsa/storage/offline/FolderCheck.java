@@ -177,8 +177,9 @@ public final class FolderCheck implements AutoCloseable {
      * committed.
      */
     public Optional<Map.Entry<Long, Configuration>> configuration() {
-        return Optional.ofNullable(storage.log().configurations().lastEntry()).or(() -> snapshot()
-                .map(found -> Map.entry(found.configuration().index(), found.members())));
+        return Optional.ofNullable(storage.log().configurations().lastEntry())
+                .or(() ->
+                        snapshot().map(found -> Map.entry(found.configuration().index(), found.members())));
     }
 
     /** Returns the configurations that a start applies: that of the snapshot, and all later ones. */

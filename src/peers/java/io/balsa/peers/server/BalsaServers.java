@@ -77,8 +77,10 @@ final class BalsaServers extends HttpServers {
 
         @Override
         public CompletionStage<Integer> get(String map, int key) {
-            return coordination.map(map).getAsync("k" + key).thenApply(value -> value.orElseThrow()
-                    .length());
+            return coordination
+                    .map(map)
+                    .getAsync("k" + key)
+                    .thenApply(value -> value.orElseThrow().length());
         }
 
         @Override

@@ -102,11 +102,16 @@ public final class ServerSuites {
             crowds.get(cluster).lock(RIVALS, plan.warmup().dividedBy(2));
             crowds.get(cluster).lock(1, plan.warmup().dividedBy(2));
         }
-        Turns.compare("acquire and release", plan.turns(), clusters, cluster -> crowds.get(cluster)
-                .lock(1, plan.turn()));
-        Turns.compare("hand-over of a lock among " + RIVALS + " clients", plan.turns(), clusters, cluster -> crowds.get(
-                        cluster)
-                .lock(RIVALS, plan.turn()));
+        Turns.compare(
+                "acquire and release",
+                plan.turns(),
+                clusters,
+                cluster -> crowds.get(cluster).lock(1, plan.turn()));
+        Turns.compare(
+                "hand-over of a lock among " + RIVALS + " clients",
+                plan.turns(),
+                clusters,
+                cluster -> crowds.get(cluster).lock(RIVALS, plan.turn()));
         for (Crowd crowd : crowds.values()) {
             crowd.close();
         }
@@ -119,8 +124,11 @@ public final class ServerSuites {
             crowds.get(cluster).watch();
             crowds.get(cluster).write(plan.warmup().dividedBy(2));
         }
-        Turns.compare("a write to " + WATCHERS + " watchers", plan.turns(), clusters, cluster -> crowds.get(cluster)
-                .write(plan.turn()));
+        Turns.compare(
+                "a write to " + WATCHERS + " watchers",
+                plan.turns(),
+                clusters,
+                cluster -> crowds.get(cluster).write(plan.turn()));
         for (Crowd crowd : crowds.values()) {
             crowd.close();
         }

@@ -76,8 +76,8 @@ public final class Import {
             JsonInput input = new JsonInput(name, in);
             Selection selection = new Selection(input, options, keys.maxCommandBytes(), pairs, console.output());
             long selected = selection.read();
-            selection.requireOrigin(
-                    keys.shard().or(() -> keys.shards().set().map(set -> "the same keys in " + set.name())));
+            selection.requireOrigin(keys.shard()
+                    .or(() -> keys.shards().set().map(set -> "the same keys in " + set.name())));
             compare(pairs, selected);
             if (!options.dryRun()) {
                 requireNoConflict();

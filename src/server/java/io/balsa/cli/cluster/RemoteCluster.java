@@ -178,13 +178,15 @@ public final class RemoteCluster implements Cluster {
 
     @Override
     public PerShard<Cluster> shards(ShardSet set) {
-        return sets.computeIfAbsent(set, first -> Blocking.await(
-                        connection().runtime().connectionsOf(set.name()))
-                .map((number, connection) -> {
-                    RemoteCluster shard = new RemoteCluster(clusterAddresses.withNames(null, set.group(number)));
-                    shard.opening = CompletableFuture.completedFuture(connection);
-                    return shard;
-                }));
+        return sets.computeIfAbsent(
+                set,
+                first -> Blocking.await(connection().runtime().connectionsOf(set.name()))
+                        .map((number, connection) -> {
+                            RemoteCluster shard =
+                                    new RemoteCluster(clusterAddresses.withNames(null, set.group(number)));
+                            shard.opening = CompletableFuture.completedFuture(connection);
+                            return shard;
+                        }));
     }
 
     @Override

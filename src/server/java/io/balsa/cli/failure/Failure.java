@@ -141,13 +141,12 @@ public final class Failure extends RuntimeException {
     }
 
     private static Failure of(AdminFailure failure) {
-        ClientExitCode code =
-                switch (failure.kind()) {
-                    case UNAVAILABLE, BUSY -> ClientExitCode.UNAVAILABLE;
-                    case UNKNOWN -> ClientExitCode.OUTCOME_UNKNOWN;
-                    case REFUSED, REFUSED_FOR_NOW -> ClientExitCode.UNSAFE;
-                    case NO_SUCH_MEMBER -> ClientExitCode.USAGE;
-                };
+        ClientExitCode code = switch (failure.kind()) {
+            case UNAVAILABLE, BUSY -> ClientExitCode.UNAVAILABLE;
+            case UNKNOWN -> ClientExitCode.OUTCOME_UNKNOWN;
+            case REFUSED, REFUSED_FOR_NOW -> ClientExitCode.UNSAFE;
+            case NO_SUCH_MEMBER -> ClientExitCode.USAGE;
+        };
         return failure.nextStep().isEmpty()
                 ? unavailable(failure.getMessage())
                 : new Failure(code, failure.getMessage(), failure.nextStep());

@@ -90,9 +90,13 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until every node has applied everything up to {@code index}. */
     public ClusterView awaitApplied(long index) throws LocalFailure {
-        return await("not every node has applied index " + index, nodes.size(), view -> view.nodes().values().stream()
-                .allMatch(node ->
-                        node.status().map(status -> status.applied() >= index).orElse(false)));
+        return await(
+                "not every node has applied index " + index,
+                nodes.size(),
+                view -> view.nodes().values().stream()
+                        .allMatch(node -> node.status()
+                                .map(status -> status.applied() >= index)
+                                .orElse(false)));
     }
 
     public Applied submit(byte[] command) throws LocalFailure {

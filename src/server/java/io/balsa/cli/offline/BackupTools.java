@@ -207,8 +207,11 @@ public final class BackupTools {
 
         @Override
         void run(Console console) {
-            BackupFolder.at(file, console).ifPresentOrElse(this::restoreAll, () -> new BackupInput(file, console)
-                    .use(data, (backup, summary) -> restore(backup, summary, console)));
+            BackupFolder.at(file, console)
+                    .ifPresentOrElse(
+                            this::restoreAll,
+                            () -> new BackupInput(file, console)
+                                    .use(data, (backup, summary) -> restore(backup, summary, console)));
         }
 
         /** No folder gets its name before all are complete. */

@@ -101,8 +101,9 @@ final class DataOption {
     Disk disk(Console console) {
         Disk disk = new FileDisk(found());
         console.chosenGroup()
-                .ifPresent(
-                        named -> groupOf(disk).filter(own -> !own.equals(named)).ifPresent(own -> {
+                .ifPresent(named -> groupOf(disk)
+                        .filter(own -> !own.equals(named))
+                        .ifPresent(own -> {
                             throw new Failure(
                                     ClientExitCode.UNSAFE,
                                     disk + " has the group " + own + ", not " + named + "; nothing was done",

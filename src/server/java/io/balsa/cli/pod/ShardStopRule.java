@@ -64,8 +64,9 @@ public final class ShardStopRule {
         long committed = Math.min(now, committedBefore.getOrDefault(view.group(), now));
         committedBefore.put(view.group(), now);
         // That all nodes of one shard are about to stop does not mean that the whole cluster is.
-        boolean allStop = main.voters().stream().filter(StopRule::isUp).allMatch(voter -> main.stopping()
-                .containsKey(voter.id()));
+        boolean allStop = main.voters().stream()
+                .filter(StopRule::isUp)
+                .allMatch(voter -> main.stopping().containsKey(voter.id()));
         return new StopRule(
                         view,
                         committed,

@@ -135,8 +135,9 @@ public final class ProgramProcesses {
     private List<ProcessHandle> find(Predicate<ProcessHandle> isOurs) {
         Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
         ProcessHandle.allProcesses().forEach(process -> {
-            process.parent().ifPresent(parent -> children.computeIfAbsent(parent, none -> new ArrayList<>())
-                    .add(process));
+            process.parent()
+                    .ifPresent(parent -> children.computeIfAbsent(parent, none -> new ArrayList<>())
+                            .add(process));
             if (isOurs.test(process)) {
                 known.add(process);
             }

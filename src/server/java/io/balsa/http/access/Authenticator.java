@@ -94,8 +94,9 @@ public final class Authenticator {
 
     private Optional<CertificateIdentity> byToken(String header) {
         boolean bearer = header.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
-        return tokens.filter(known -> bearer).flatMap(known -> known.get()
-                .owner(header.substring(SCHEME.length()).strip()));
+        return tokens.filter(known -> bearer)
+                .flatMap(known ->
+                        known.get().owner(header.substring(SCHEME.length()).strip()));
     }
 
     /**

@@ -57,8 +57,10 @@ public record CrossOriginPolicy(HttpAddresses httpAddresses) {
 
     private CompletionStage<Boolean> isMember(String origin) {
         String authority = origin.replaceFirst("^https?://", "");
-        return httpAddresses.look().thenApply(addresses -> HttpAddresses.authorities(addresses.values())
-                .contains(HostName.canonicalAuthority(authority)));
+        return httpAddresses
+                .look()
+                .thenApply(addresses ->
+                        HttpAddresses.authorities(addresses.values()).contains(HostName.canonicalAuthority(authority)));
     }
 
     private static boolean isPreflight(HttpRequest request) {

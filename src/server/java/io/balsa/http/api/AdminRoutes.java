@@ -71,8 +71,9 @@ public record AdminRoutes(Gateway gateway) {
     }
 
     private CompletionStage<HttpResponse> change(Members members) {
-        return gateway.administer(admin -> admin.members().change(members).thenCompose(committed -> admin.members()
-                        .afterChange()))
+        return gateway.administer(admin -> admin.members()
+                        .change(members)
+                        .thenCompose(committed -> admin.members().afterChange()))
                 .thenApply(after ->
                         Responses.json(MemberList.of(ClusterView.from(after)).json()));
     }

@@ -64,18 +64,17 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
      */
     private static KvCommand command(JsonBody body, boolean inSession) {
         String op = body.text("op");
-        KvCommand command =
-                switch (kind(op)) {
-                    case PUT, PUT_EXPIRING, PUT_KEEPING_EXPIRY ->
-                        body.has(EXPECTED)
-                                ? compareAndSet(body, inSession)
-                                : value(body, inSession).command();
-                    case DELETE -> delete(body);
-                    case COMPARE_AND_SET -> compareAndSet(body, inSession);
-                    case INCREMENT -> new KvCommand.Increment(key(body), body.number("by", 1));
-                    case APPEND -> new KvCommand.Append(bytes(body.text("text")));
-                    case TRANSACTION -> transaction(body, inSession);
-                };
+        KvCommand command = switch (kind(op)) {
+            case PUT, PUT_EXPIRING, PUT_KEEPING_EXPIRY ->
+                body.has(EXPECTED)
+                        ? compareAndSet(body, inSession)
+                        : value(body, inSession).command();
+            case DELETE -> delete(body);
+            case COMPARE_AND_SET -> compareAndSet(body, inSession);
+            case INCREMENT -> new KvCommand.Increment(key(body), body.number("by", 1));
+            case APPEND -> new KvCommand.Append(bytes(body.text("text")));
+            case TRANSACTION -> transaction(body, inSession);
+        };
         body.requireAllRead("op " + op);
         return command;
     }
@@ -127,12 +126,11 @@ public record CommandRoutes(Gateway gateway, boolean keyValues) {
 
     private static KvCommand write(JsonBody write, boolean inSession) {
         String op = write.text("op");
-        KvCommand command =
-                switch (op) {
-                    case "put" -> value(write, inSession).command();
-                    case "del" -> new KvCommand.Delete(key(write));
-                    default -> throw HttpProblem.badRequest("op in then must be put or del");
-                };
+        KvCommand command = switch (op) {
+            case "put" -> value(write, inSession).command();
+            case "del" -> new KvCommand.Delete(key(write));
+            default -> throw HttpProblem.badRequest("op in then must be put or del");
+        };
         write.requireAllRead("op " + op + " in then");
         return command;
     }

@@ -104,11 +104,12 @@ record HolderRoutes(Gateway gateway) {
     }
 
     private CompletionStage<List<SessionList.Row>> all(SessionList.Query query) {
-        return page(query).thenCompose(page -> page.next(query)
-                .map(this::all)
-                .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
-                .thenApply(rest ->
-                        Stream.concat(page.sessions().stream(), rest.stream()).toList()));
+        return page(query)
+                .thenCompose(page -> page.next(query)
+                        .map(this::all)
+                        .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
+                        .thenApply(rest -> Stream.concat(page.sessions().stream(), rest.stream())
+                                .toList()));
     }
 
     private CompletionStage<SessionList> page(SessionList.Query query) {

@@ -98,9 +98,10 @@ record LockClaim(Gateway gateway, IdempotencyKey key, LockQuery.Await query) {
     private CompletionStage<Long> awaitGrant(WaitLimit waitLimit) {
         return waitLimit
                 .forGrant()
-                .until(reply -> reply.status() != Status.WAITING, wait -> gateway.await(
-                                CoordinationMachines.LOCKS, query.encode(), wait)
-                        .thenApply(applied -> decoded(applied.reply())))
+                .until(
+                        reply -> reply.status() != Status.WAITING,
+                        wait -> gateway.await(CoordinationMachines.LOCKS, query.encode(), wait)
+                                .thenApply(applied -> decoded(applied.reply())))
                 .exceptionally(unanswered -> new LockReply(Status.WAITING, 0, 0))
                 .thenCompose(reply -> reply.status() == Status.WAITING ? end(false) : completed(reply))
                 .thenCompose(this::fence);

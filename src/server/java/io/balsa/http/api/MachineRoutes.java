@@ -116,9 +116,10 @@ public record MachineRoutes(Gateway gateway, WaitingRequests waiting) {
                 .isPresent()) {
             throw HttpProblem.badRequest("wait is for consistency=linearizable");
         }
-        return gateway.typedMachine(routed.query(MACHINE)).thenCompose(machine -> waiting.handle(
-                        routed, limit -> limit.until(Awaited::isEarly, wait -> await(machine, query, wait)))
-                .thenCompose(awaited -> response(machine, query, false, awaited.applied())));
+        return gateway.typedMachine(routed.query(MACHINE))
+                .thenCompose(machine -> waiting.handle(
+                                routed, limit -> limit.until(Awaited::isEarly, wait -> await(machine, query, wait)))
+                        .thenCompose(awaited -> response(machine, query, false, awaited.applied())));
     }
 
     private CompletionStage<Awaited> await(JsonClient machine, byte[] query, Duration wait) {

@@ -66,12 +66,14 @@ public record ReaderRoutes(PerShard<Gateway> groups, WaitingRequests waiting, Sh
     private CompletionStage<HttpResponse> read(RoutedRequest routed) {
         String reader = reader(routed);
         Bookmarks after = JsonShards.fitted(after(routed), groups);
-        return ask(routed, machine -> groups.get(0)
-                .offClientThread(waiting.handle(
-                        routed,
-                        limit -> limit.until(
-                                found -> !found.isEmpty(), wait -> machine.events(reader, after, wait, waits))))
-                .thenApply(events -> ReaderAnswers.of(events, groups.set())));
+        return ask(
+                routed,
+                machine -> groups.get(0)
+                        .offClientThread(waiting.handle(
+                                routed,
+                                limit -> limit.until(
+                                        found -> !found.isEmpty(), wait -> machine.events(reader, after, wait, waits))))
+                        .thenApply(events -> ReaderAnswers.of(events, groups.set())));
     }
 
     private static String reader(RoutedRequest routed) {

@@ -23,9 +23,12 @@ record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, PerSha
     }
 
     Route route() {
-        return Route.get(Scope.SET, PrefixRoutes.PATH, routed -> routed.query("after")
-                        .map(position -> changes(routed, position))
-                        .orElseGet(() -> list(routed)))
+        return Route.get(
+                        Scope.SET,
+                        PrefixRoutes.PATH,
+                        routed -> routed.query("after")
+                                .map(position -> changes(routed, position))
+                                .orElseGet(() -> list(routed)))
                 .withParameters(
                         PrefixRoutes.PREFIX,
                         PrefixRoutes.LIMIT,
@@ -46,8 +49,9 @@ record SetPrefixRoutes(PerShard<Gateway> shards, WaitingRequests waiting, PerSha
                                 asked -> shard.read(asked, Consistency.LINEARIZABLE))
                         .thenApply(applied -> KvReplies.decoded(KvReplies.answer(applied)::listing))),
                 query.scan());
-        return changesOf(routed).position().thenCompose(position -> scan.next()
-                .thenApply(page -> PrefixRoutes.page(position, page)));
+        return changesOf(routed)
+                .position()
+                .thenCompose(position -> scan.next().thenApply(page -> PrefixRoutes.page(position, page)));
     }
 
     private CompletionStage<HttpResponse> changes(RoutedRequest routed, String position) {

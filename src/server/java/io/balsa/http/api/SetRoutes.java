@@ -65,11 +65,13 @@ public record SetRoutes(
     }
 
     private Route passing(int number, Choice choice) {
-        return ofShards.get(0).get(number).withHandler(routed -> choice.shardOf(routed)
-                .thenCompose(shard -> ofShards.get(shard)
-                        .get(number)
-                        .handler()
-                        .answer(IdempotencyKey.inShard(routed, shard, shards.count()))));
+        return ofShards.get(0)
+                .get(number)
+                .withHandler(routed -> choice.shardOf(routed)
+                        .thenCompose(shard -> ofShards.get(shard)
+                                .get(number)
+                                .handler()
+                                .answer(IdempotencyKey.inShard(routed, shard, shards.count()))));
     }
 
     private static Route afterBody(Route route) {
@@ -92,8 +94,9 @@ public record SetRoutes(
     }
 
     private Choice byRecord(boolean isCommand) {
-        return routed -> MachineRoutes.request(routed).thenCompose(request -> shards.get(0)
-                .offClientThread(machine(routed).shardOf(request, isCommand)));
+        return routed -> MachineRoutes.request(routed)
+                .thenCompose(
+                        request -> shards.get(0).offClientThread(machine(routed).shardOf(request, isCommand)));
     }
 
     private Route orAll(Route query) {

@@ -202,9 +202,10 @@ public final class Gateway {
 
     /** Asks all members for their status, and combines the answers. */
     public CompletionStage<ClusterView> view() {
-        return membersSoon().thenCompose(now -> ask(nodes ->
-                        Survey.take(nodes::status, new TreeMap<>(now).values(), TIMEOUTS, Timers.OF_PROCESS))
-                .thenApply(answers -> ClusterView.of(new TreeMap<>(now), answers)));
+        return membersSoon()
+                .thenCompose(now -> ask(nodes ->
+                                Survey.take(nodes::status, new TreeMap<>(now).values(), TIMEOUTS, Timers.OF_PROCESS))
+                        .thenApply(answers -> ClusterView.of(new TreeMap<>(now), answers)));
     }
 
     /** Returns the node's client for the requests of tunnels. Its answers come on its own thread. */

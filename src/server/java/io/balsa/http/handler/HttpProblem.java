@@ -98,22 +98,21 @@ public final class HttpProblem extends RuntimeException {
     }
 
     private static HttpProblem of(RefusedException refused) {
-        ProblemType type =
-                switch (refused.refusal()) {
-                    case SESSION_EXPIRED -> ProblemType.SESSION_EXPIRED;
-                    case SETTLED -> ProblemType.SETTLED;
-                    case BEYOND_WINDOW -> ProblemType.BEYOND_WINDOW;
-                    case TOO_LARGE -> ProblemType.TOO_LARGE;
-                    case FAILED_QUERY, UNSUPPORTED -> ProblemType.OTHER_MACHINE;
-                    case OUT_OF_RANGE -> ProblemType.OUT_OF_RANGE;
-                    case NO_READER -> ProblemType.NO_SUCH_READER;
-                    case SET_REMOVED -> ProblemType.NO_SUCH_RESOURCE;
-                    case FOREIGN -> ProblemType.CONFLICT;
-                    case DENIED -> ProblemType.FORBIDDEN;
-                    case QUOTA -> ProblemType.QUOTA_EXCEEDED;
-                    case SKIPPED -> ProblemType.SKIPPED;
-                    case SESSIONS_FULL -> ProblemType.SESSIONS_FULL;
-                };
+        ProblemType type = switch (refused.refusal()) {
+            case SESSION_EXPIRED -> ProblemType.SESSION_EXPIRED;
+            case SETTLED -> ProblemType.SETTLED;
+            case BEYOND_WINDOW -> ProblemType.BEYOND_WINDOW;
+            case TOO_LARGE -> ProblemType.TOO_LARGE;
+            case FAILED_QUERY, UNSUPPORTED -> ProblemType.OTHER_MACHINE;
+            case OUT_OF_RANGE -> ProblemType.OUT_OF_RANGE;
+            case NO_READER -> ProblemType.NO_SUCH_READER;
+            case SET_REMOVED -> ProblemType.NO_SUCH_RESOURCE;
+            case FOREIGN -> ProblemType.CONFLICT;
+            case DENIED -> ProblemType.FORBIDDEN;
+            case QUOTA -> ProblemType.QUOTA_EXCEEDED;
+            case SKIPPED -> ProblemType.SKIPPED;
+            case SESSIONS_FULL -> ProblemType.SESSIONS_FULL;
+        };
         return of(type, refused.getMessage());
     }
 

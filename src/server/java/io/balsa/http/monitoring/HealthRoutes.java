@@ -115,8 +115,9 @@ public final class HealthRoutes {
 
     /** Also fails while the node is ready but writes are refused, or the replicas differ. */
     private CompletionStage<HttpResponse> healthOf(RoutedRequest routed) {
-        return gateway.self().thenCompose(status -> gateway.ask(nodes -> WriteCheck.ask(status, nodes))
-                .thenCombine(checks(status), (cluster, readiness) -> report(status, readiness, cluster)));
+        return gateway.self()
+                .thenCompose(status -> gateway.ask(nodes -> WriteCheck.ask(status, nodes))
+                        .thenCombine(checks(status), (cluster, readiness) -> report(status, readiness, cluster)));
     }
 
     private HttpResponse report(Status own, List<Health.Check> readiness, Health.Check cluster) {

@@ -26,8 +26,12 @@ final class AddressChecks {
     static List<Finding> check(Map<String, String> asked, Map<String, ProbeResult> probeResults) {
         SortedMap<Entry, Set<String>> entries = new TreeMap<>();
         asked.forEach((id, address) -> note(entries, new Entry(id, address), THIS_CLIENT));
-        probeResults.values().forEach(one -> one.status().ifPresent(status -> status.peers()
-                .forEach(peer -> note(entries, new Entry(peer.node(), peer.address()), status.node()))));
+        probeResults
+                .values()
+                .forEach(one -> one.status()
+                        .ifPresent(status -> status.peers()
+                                .forEach(
+                                        peer -> note(entries, new Entry(peer.node(), peer.address()), status.node()))));
         List<Finding> findings = new ArrayList<>();
         entries.forEach((entry, sources) -> {
             ProbeResult there = probeResults.get(entry.address());

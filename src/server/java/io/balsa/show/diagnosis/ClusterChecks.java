@@ -45,10 +45,11 @@ public record ClusterChecks(
      * @param members addresses by id, or by the address itself
      */
     public CompletionStage<Diagnosis> examine(Questions questions, SortedMap<String, String> members) {
-        return examine(Optional.empty(), questions, members).thenCompose(main -> main.view()
-                .filter(ClusterView::hasShards)
-                .map(view -> ofShards(main, view).thenApply(main::with))
-                .orElseGet(() -> CompletableFuture.completedFuture(main)));
+        return examine(Optional.empty(), questions, members)
+                .thenCompose(main -> main.view()
+                        .filter(ClusterView::hasShards)
+                        .map(view -> ofShards(main, view).thenApply(main::with))
+                        .orElseGet(() -> CompletableFuture.completedFuture(main)));
     }
 
     /** Every check of a group belongs here. */

@@ -155,12 +155,14 @@ final class MemberChecks {
     private void checkLinks(Node node) {
         List<String> notHearing = new ArrayList<>();
         List<Long> silences = new ArrayList<>();
-        views().filter(status -> !status.node().equals(node.id())).forEach(status -> status.peers().stream()
-                .filter(peer -> peer.node().equals(node.id()) && peer.state().equals(Peer.QUIET))
-                .forEach(peer -> {
-                    notHearing.add(status.node());
-                    silences.add(peer.lastContactMs());
-                }));
+        views().filter(status -> !status.node().equals(node.id()))
+                .forEach(status -> status.peers().stream()
+                        .filter(peer ->
+                                peer.node().equals(node.id()) && peer.state().equals(Peer.QUIET))
+                        .forEach(peer -> {
+                            notHearing.add(status.node());
+                            silences.add(peer.lastContactMs());
+                        }));
         if (!notHearing.isEmpty()) {
             Finding cut = Finding.of(
                     Kind.CUT_OFF,

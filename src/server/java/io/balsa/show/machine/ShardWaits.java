@@ -79,8 +79,9 @@ public final class ShardWaits {
         CompletableFuture<Boolean> any = enter(subject, after, unasked);
         Duration ofQuery = Collections.max(List.of(wait, SHORTEST_QUERY));
         for (int shard : unasked) {
-            source.await(shard, ofQuery).handle((news, failure) -> leave(subject, shard, after.get(shard))
-                    .complete(failure != null || !news.isEmpty()));
+            source.await(shard, ofQuery)
+                    .handle((news, failure) ->
+                            leave(subject, shard, after.get(shard)).complete(failure != null || !news.isEmpty()));
         }
         return TimerThread.completeAfter(any, false, wait);
     }

@@ -130,8 +130,9 @@ final class ActuatorIT {
         };
         try (ConfigurableApplicationContext context = web().properties(cluster).run("--balsa.node-id=a")) {
             ApplicationContextRunner other = Apps.starter().withPropertyValues(cluster);
-            other.withPropertyValues("balsa.node-id=b").run(b -> other.withPropertyValues("balsa.node-id=c")
-                    .run(c -> assertShards(context.getBean(Raft.class))));
+            other.withPropertyValues("balsa.node-id=b")
+                    .run(b -> other.withPropertyValues("balsa.node-id=c")
+                            .run(c -> assertShards(context.getBean(Raft.class))));
 
             Apps.await("a shard is down", () -> probe.body("health/balsa").contains("accounts-1 has no leader"));
         }
@@ -143,8 +144,9 @@ final class ActuatorIT {
             assertThat(acme.counter("visits").increment()).isEqualTo(1);
         }
         Apps.await("healthy", () -> probe.isUp("health"));
-        Apps.await("metrics of a shard", () -> probe.body("prometheus")
-                .contains("raft_members{cluster=\"test\",group=\"accounts-1\"} 3.0"));
+        Apps.await(
+                "metrics of a shard",
+                () -> probe.body("prometheus").contains("raft_members{cluster=\"test\",group=\"accounts-1\"} 3.0"));
     }
 
     /** The names are those of a node's own server, so its dashboards and alerts work. */
@@ -155,8 +157,9 @@ final class ActuatorIT {
                 .toList();
         String scraped = probe.body("prometheus");
 
-        assertThat(names).hasSizeGreaterThan(40).allSatisfy(name -> assertThat(scraped)
-                .contains("\n" + name + "{"));
+        assertThat(names)
+                .hasSizeGreaterThan(40)
+                .allSatisfy(name -> assertThat(scraped).contains("\n" + name + "{"));
         assertThat(scraped)
                 .doesNotContain("raft_store_")
                 .contains("raft_members{cluster=\"test\",group=\"main\"} 2.0")

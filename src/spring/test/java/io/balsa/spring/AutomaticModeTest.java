@@ -45,9 +45,10 @@ final class AutomaticModeTest {
     }
 
     private static ApplicationContextRunner withVariables(Map<String, Object> variables) {
-        return Apps.starter().withInitializer(context -> context.getEnvironment()
-                .getPropertySources()
-                .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)));
+        return Apps.starter()
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)));
     }
 
     private static ApplicationContextRunner client() {

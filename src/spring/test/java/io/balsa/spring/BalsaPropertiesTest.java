@@ -74,9 +74,10 @@ final class BalsaPropertiesTest {
 
         Config config = config();
 
-        assertThat(plain).hasSizeGreaterThan(100).allSatisfy(key -> assertThat(
-                        config.getValue("raft." + key).unwrapped())
-                .isIn(key, List.of(key)));
+        assertThat(plain)
+                .hasSizeGreaterThan(100)
+                .allSatisfy(key ->
+                        assertThat(config.getValue("raft." + key).unwrapped()).isIn(key, List.of(key)));
     }
 
     @Test

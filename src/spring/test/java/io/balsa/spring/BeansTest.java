@@ -68,8 +68,10 @@ final class BeansTest {
 
         @Override
         protected Handlers<Long> handlers() {
-            return newHandlers().onCommand(Add.class, (sum, add) -> Effect.persist(sum + add.amount())
-                    .thenReply(sum + add.amount()));
+            return newHandlers()
+                    .onCommand(
+                            Add.class,
+                            (sum, add) -> Effect.persist(sum + add.amount()).thenReply(sum + add.amount()));
         }
     }
 
@@ -95,8 +97,9 @@ final class BeansTest {
 
     @Test
     void offCreatesNothing() {
-        Apps.starter().withPropertyValues("balsa.mode=off").run(context -> assertThat(context.getBeanDefinitionNames())
-                .noneMatch(name -> name.contains("balsa")));
+        Apps.starter()
+                .withPropertyValues("balsa.mode=off")
+                .run(context -> assertThat(context.getBeanDefinitionNames()).noneMatch(name -> name.contains("balsa")));
     }
 
     @Test
@@ -109,10 +112,12 @@ final class BeansTest {
                 "org.springframework.boot.actuate",
                 "org.springframework.boot.health");
 
-        Apps.starter().withClassLoader(without).run(context -> assertThat(context.getBeanDefinitionNames())
-                .filteredOn(name -> name.startsWith("balsa"))
-                .containsExactlyInAnyOrder(
-                        "balsa", "balsaNode", "balsaCoordination", "balsaShutdownOrder", "balsaSetClients"));
+        Apps.starter()
+                .withClassLoader(without)
+                .run(context -> assertThat(context.getBeanDefinitionNames())
+                        .filteredOn(name -> name.startsWith("balsa"))
+                        .containsExactlyInAnyOrder(
+                                "balsa", "balsaNode", "balsaCoordination", "balsaShutdownOrder", "balsaSetClients"));
     }
 
     @Test

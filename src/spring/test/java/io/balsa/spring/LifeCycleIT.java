@@ -315,9 +315,11 @@ final class LifeCycleIT {
     void aSecondNodeOnTheSamePortGetsAReport(CapturedOutput output) {
         String[] node = Apps.onlyNode(data);
 
-        Apps.starter().withPropertyValues(node).run(first -> assertThatThrownBy(
-                        () -> Apps.application().properties(node).run())
-                .hasStackTraceContaining("StartFailure"));
+        Apps.starter()
+                .withPropertyValues(node)
+                .run(first -> assertThatThrownBy(
+                                () -> Apps.application().properties(node).run())
+                        .hasStackTraceContaining("StartFailure"));
 
         assertThat(output).contains("APPLICATION FAILED TO START", "Balsa cannot start its node");
     }

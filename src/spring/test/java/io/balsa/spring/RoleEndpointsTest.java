@@ -210,9 +210,11 @@ final class RoleEndpointsTest {
             Waits.uninterruptibly(revoking, Apps.LIMIT);
             Thread.interrupted();
         };
-        context.registerBean(IntegrationFlow.class, () -> IntegrationFlow.from(backlog)
-                .handle(handler, spec -> spec.poller(poller).role(role).autoStartup(false))
-                .get());
+        context.registerBean(
+                IntegrationFlow.class,
+                () -> IntegrationFlow.from(backlog)
+                        .handle(handler, spec -> spec.poller(poller).role(role).autoStartup(false))
+                        .get());
         start();
         await(handling);
 

@@ -121,8 +121,9 @@ final class BackupJobsTest {
         Stream.of(damaged, Arrays.copyOf(whole, whole.length - 1))
                 .forEach(bytes -> assertThatThrownBy(() -> save(file, List.of(() -> bytes)))
                         .hasMessageContaining("on its way")
-                        .isInstanceOfSatisfying(Failure.class, failure -> assertThat(failure.exitCode())
-                                .isEqualTo(ClientExitCode.UNAVAILABLE)));
+                        .isInstanceOfSatisfying(
+                                Failure.class,
+                                failure -> assertThat(failure.exitCode()).isEqualTo(ClientExitCode.UNAVAILABLE)));
 
         assertThat(file).hasContent("yesterday");
         assertThat(shelf.toFile().list()).containsExactly("shop");

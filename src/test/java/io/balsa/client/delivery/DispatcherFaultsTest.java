@@ -164,16 +164,18 @@ final class DispatcherFaultsTest {
     void ifAllAttemptsWereTurnedAwayNothingWasDone() {
         dispatcherHarness.rejects(first, Reason.NOT_LEADER).passes(DispatcherHarness.TIMEOUT);
 
-        assertThat(outcomes).hasSize(2).allSatisfy(outcome -> assertThat(outcome)
-                .isInstanceOf(Outcome.Unavailable.class));
+        assertThat(outcomes)
+                .hasSize(2)
+                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Unavailable.class));
     }
 
     @Test
     void ifAnAttemptWasNotAnsweredTheOutcomeIsUnknown() {
         dispatcherHarness.passes(DispatcherHarness.TIMEOUT);
 
-        assertThat(outcomes).hasSize(2).allSatisfy(outcome -> assertThat(outcome)
-                .isInstanceOf(Outcome.Unknown.class));
+        assertThat(outcomes)
+                .hasSize(2)
+                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Unknown.class));
     }
 
     @Test
@@ -183,8 +185,9 @@ final class DispatcherFaultsTest {
                 .rejects(dispatcherHarness.getsCommands(S2), Reason.NOT_LEADER)
                 .passes(DispatcherHarness.TIMEOUT);
 
-        assertThat(outcomes).hasSize(2).allSatisfy(outcome -> assertThat(outcome)
-                .isInstanceOf(Outcome.Unknown.class));
+        assertThat(outcomes)
+                .hasSize(2)
+                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Unknown.class));
     }
 
     @Test
@@ -213,8 +216,9 @@ final class DispatcherFaultsTest {
         dispatcherHarness.passes(Duration.ofMillis(600)).leads(S2);
         dispatcherHarness.answers(dispatcherHarness.getsCommands(S2), Status.SESSION_EXPIRED, 5);
 
-        assertThat(outcomes).hasSize(2).allSatisfy(outcome -> assertThat(outcome)
-                .isInstanceOf(Outcome.Unknown.class));
+        assertThat(outcomes)
+                .hasSize(2)
+                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Unknown.class));
         assertThat(dispatcherHarness.countFor(S2)).as("nothing is sent again").isZero();
     }
 
@@ -287,8 +291,9 @@ final class DispatcherFaultsTest {
                 .replies(new ClientReply.SessionClosed(first.request()))
                 .passes(DispatcherHarness.TIMEOUT);
 
-        assertThat(outcomes).hasSize(2).allSatisfy(outcome -> assertThat(outcome)
-                .isInstanceOf(Outcome.Unknown.class));
+        assertThat(outcomes)
+                .hasSize(2)
+                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Unknown.class));
     }
 
     private void assertSameCommands(ClientRequest.Submit again) {

@@ -163,8 +163,9 @@ final class RequestDispatcherTest {
         assertThat(List.of(submit.session(), submit.firstSequence(), submit.firstUnacknowledged()))
                 .containsExactly(40L, 3L, 0L);
         dispatcherHarness.answers(submit, Status.SETTLED, 0);
-        assertThat(outcomes).singleElement().satisfies(outcome -> assertThat(refusal(outcome))
-                .isEqualTo(Outcome.Refusal.SETTLED));
+        assertThat(outcomes)
+                .singleElement()
+                .satisfies(outcome -> assertThat(refusal(outcome)).isEqualTo(Outcome.Refusal.SETTLED));
     }
 
     @Test

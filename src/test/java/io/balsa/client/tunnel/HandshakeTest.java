@@ -119,8 +119,9 @@ final class HandshakeTest {
         InputStream head = stream("HTTP/1.1 403 Forbidden\r\nContent-Length: 9\r\n\r\n");
 
         assertThatThrownBy(() -> perform("http://a", new SequenceInputStream(head, silence)))
-                .isInstanceOfSatisfying(ConnectFailure.class, failure -> assertThat(failure.refusal())
-                        .contains(Refusal.DENIED));
+                .isInstanceOfSatisfying(
+                        ConnectFailure.class,
+                        failure -> assertThat(failure.refusal()).contains(Refusal.DENIED));
     }
 
     @ParameterizedTest
@@ -128,8 +129,9 @@ final class HandshakeTest {
     void otherAnswersCountAsAnOutage(int status) {
         assertThatThrownBy(() -> perform("http://a", stream("HTTP/1.1 " + status + " No\r\n\r\n<html>")))
                 .hasMessageContaining("it answers " + status)
-                .isInstanceOfSatisfying(ConnectFailure.class, failure -> assertThat(failure.refusal())
-                        .isEmpty());
+                .isInstanceOfSatisfying(
+                        ConnectFailure.class,
+                        failure -> assertThat(failure.refusal()).isEmpty());
     }
 
     @ParameterizedTest

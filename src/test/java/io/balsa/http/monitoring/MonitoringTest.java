@@ -66,11 +66,13 @@ final class MonitoringTest {
                 .readTree(FOLDER.resolve("grafana-dashboard.json").toFile())
                 .get("panels");
 
-        assertThat(panels).hasSizeGreaterThan(5).allSatisfy(panel -> assertThat(panel.get("targets"))
-                .isNotEmpty()
-                .allSatisfy(target -> assertThat(target.get("expr").asText())
-                        .contains("raft_")
-                        .contains("cluster=\"$cluster\",group=\"$group\"")));
+        assertThat(panels)
+                .hasSizeGreaterThan(5)
+                .allSatisfy(panel -> assertThat(panel.get("targets"))
+                        .isNotEmpty()
+                        .allSatisfy(target -> assertThat(target.get("expr").asText())
+                                .contains("raft_")
+                                .contains("cluster=\"$cluster\",group=\"$group\"")));
     }
 
     private static Set<String> found(Pattern pattern, String file) throws IOException {

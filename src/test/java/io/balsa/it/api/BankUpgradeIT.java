@@ -54,8 +54,10 @@ final class BankUpgradeIT {
                     .hasMessageContaining("the cluster runs version 1");
             upgrade(node);
         }
-        Waiting.await("version 2", () -> Waiting.join(connection.admin().status()).members().stream()
-                .allMatch(member -> member.versions().stream().anyMatch(version -> version.played() == 2)));
+        Waiting.await(
+                "version 2",
+                () -> Waiting.join(connection.admin().status()).members().stream()
+                        .allMatch(member -> member.versions().stream().anyMatch(version -> version.played() == 2)));
         awaitTransfers();
         ending = true;
         loops.forEach(Waiting::join);

@@ -258,8 +258,9 @@ final class ConnectionIT {
 
         assertThatThrownBy(() -> join(generous.submit(new byte[3 << 19])))
                 .cause()
-                .isInstanceOfSatisfying(RefusedException.class, told -> assertThat(told.refusal())
-                        .isEqualTo(Refusal.TOO_LARGE));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        told -> assertThat(told.refusal()).isEqualTo(Refusal.TOO_LARGE));
         assertThat(generous.submit(new byte[] {1})).succeedsWithin(Waiting.LIMIT);
     }
 
@@ -269,8 +270,9 @@ final class ConnectionIT {
 
         assertThatThrownBy(() -> join(stranger.submit(new byte[] {1})))
                 .cause()
-                .isInstanceOfSatisfying(RefusedException.class, told -> assertThat(told.refusal())
-                        .isEqualTo(Refusal.FOREIGN));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        told -> assertThat(told.refusal()).isEqualTo(Refusal.FOREIGN));
     }
 
     /**

@@ -101,8 +101,10 @@ final class GuestIT {
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start("threads", GuestProgram.class, config());
 
-            Waiting.await("it has closed everything", () -> programs.said("threads").stream()
-                    .anyMatch(line -> line.startsWith("left") || line.startsWith("Exception")));
+            Waiting.await(
+                    "it has closed everything",
+                    () -> programs.said("threads").stream()
+                            .anyMatch(line -> line.startsWith("left") || line.startsWith("Exception")));
 
             assertThat(programs.said("threads")).contains("left: []");
         }

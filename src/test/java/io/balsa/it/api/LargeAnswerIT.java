@@ -57,8 +57,9 @@ final class LargeAnswerIT {
             Throwable failure = failure(client.submit(request(TOO_LARGE)));
 
             assertThat(failure)
-                    .isInstanceOfSatisfying(AnswerTooLargeException.class, told -> assertThat(told.index())
-                            .isPositive())
+                    .isInstanceOfSatisfying(
+                            AnswerTooLargeException.class,
+                            told -> assertThat(told.index()).isPositive())
                     .hasMessageContaining("it was applied at index")
                     .hasMessageContaining(TOO_LARGE + " bytes");
             assertThat(applied(client)).as("commands applied").isEqualTo(before + 1);
@@ -71,8 +72,9 @@ final class LargeAnswerIT {
             Throwable failure = failure(client.read(request(TOO_LARGE)).thenApply(Applied::reply));
 
             assertThat(failure)
-                    .isInstanceOfSatisfying(RefusedException.class, told -> assertThat(told.refusal())
-                            .isEqualTo(Refusal.TOO_LARGE))
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            told -> assertThat(told.refusal()).isEqualTo(Refusal.TOO_LARGE))
                     .hasMessageContaining("maximum-large-frame-size");
         }
     }

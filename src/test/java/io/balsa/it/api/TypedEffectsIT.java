@@ -137,8 +137,9 @@ final class TypedEffectsIT {
             assertThat(join(ofSession)).isEqualTo("none");
             assertThatThrownBy(() -> join(strict))
                     .cause()
-                    .isInstanceOfSatisfying(WaitCutShortException.class, cut -> assertThat(cut.reason())
-                            .isEqualTo("session-ended"));
+                    .isInstanceOfSatisfying(
+                            WaitCutShortException.class,
+                            cut -> assertThat(cut.reason()).isEqualTo("session-ended"));
             assertThat(ofClient.toCompletableFuture()).isDone();
         }
     }

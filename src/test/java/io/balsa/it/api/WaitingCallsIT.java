@@ -113,9 +113,10 @@ final class WaitingCallsIT {
                 Coordination holder = Coordination.of(NODE.cluster().client())) {
             beginTimedCalls(client, holder, SHORT);
 
-            assertThat(calls).allSatisfy((call, thread) -> assertThat(join(thread))
-                    .as(call)
-                    .isIn("balsa-callback", Thread.currentThread().getName()));
+            assertThat(calls)
+                    .allSatisfy((call, thread) -> assertThat(join(thread))
+                            .as(call)
+                            .isIn("balsa-callback", Thread.currentThread().getName()));
         }
     }
 

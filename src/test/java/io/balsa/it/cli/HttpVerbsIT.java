@@ -229,8 +229,10 @@ final class HttpVerbsIT {
 
     @Test
     void bench() throws Exception {
-        compare(HttpVerbsIT::withoutNumbers, session -> assertThat(session.run(0, "bench --seconds 1 --clients 2"))
-                .contains("errors 0"));
+        compare(
+                HttpVerbsIT::withoutNumbers,
+                session -> assertThat(session.run(0, "bench --seconds 1 --clients 2"))
+                        .contains("errors 0"));
         assertThat(new Session(ClientKind.ACTOR).run(0, "-o json bench --seconds 1 --clients 1 --in-flight 4"))
                 .contains("\"errors\":0,", "\"opsPerSecond\":", "\"p999\":");
     }
@@ -262,10 +264,12 @@ final class HttpVerbsIT {
         nodes.crash(2);
         nodes.crash(3);
         try {
-            Waiting.await("no leader", () -> new Session(ClientKind.HTTP)
-                    .unrecorded("status")
-                    .text()
-                    .contains("leader none"));
+            Waiting.await(
+                    "no leader",
+                    () -> new Session(ClientKind.HTTP)
+                            .unrecorded("status")
+                            .text()
+                            .contains("leader none"));
             compare(text -> withoutNumbers(withoutReasons(text)), session -> {
                 session.run(3, "--timeout 1s put during outage");
                 session.run(3, "--timeout 1s get before");

@@ -139,10 +139,12 @@ final class ScheduledBackupIT {
         List<LocalDate> year =
                 LocalDate.of(2027, 1, 1).datesUntil(LocalDate.of(2028, 1, 1)).toList();
 
-        assertThat(ZoneId.getAvailableZoneIds()).noneMatch(zone -> year.stream().anyMatch(day -> ZoneId.of(zone)
-                .getRules()
-                .getValidOffsets(day.atTime(time))
-                .isEmpty()));
+        assertThat(ZoneId.getAvailableZoneIds())
+                .noneMatch(zone -> year.stream()
+                        .anyMatch(day -> ZoneId.of(zone)
+                                .getRules()
+                                .getValidOffsets(day.atTime(time))
+                                .isEmpty()));
     }
 
     @Test

@@ -101,9 +101,11 @@ final class OneAdministrationIT {
         assertPromotionIsRefused("the state of node-2 is not that of the voters");
 
         // A refill makes the state equal, but only until the next command.
-        Waiting.await("node-2 is suspended", () -> Waiting.join(admin().status())
-                .toString()
-                .contains("code of the voters, and run client.sh refill"));
+        Waiting.await(
+                "node-2 is suspended",
+                () -> Waiting.join(admin().status())
+                        .toString()
+                        .contains("code of the voters, and run client.sh refill"));
         Waiting.join(admin().refill("node-2", WAIT));
         assertThat(Waiting.join(admin().verify(WAIT)).isSound()).isTrue();
         assertPromotionIsRefused("node-2 still runs the code that has built another state");
@@ -152,11 +154,13 @@ final class OneAdministrationIT {
     }
 
     private void awaitShards(Predicate<JsonNode> condition) throws Exception {
-        Waiting.await("all shards change", () -> nodes.get(1, "/api/v1/shards")
-                .json()
-                .get("shards")
-                .valueStream()
-                .allMatch(condition));
+        Waiting.await(
+                "all shards change",
+                () -> nodes.get(1, "/api/v1/shards")
+                        .json()
+                        .get("shards")
+                        .valueStream()
+                        .allMatch(condition));
     }
 
     /** Its command does not end before the test does. */
@@ -190,7 +194,8 @@ final class OneAdministrationIT {
         Waiting.await(
                 "no shard has a leader", () -> nodes.get(1, "/health").text().contains("applies to 6 shards"));
         Waiting.await(
-                "each shard misses both", () -> nodes.get(1, "/api/v1/shards").json().findValues("missing").stream()
+                "each shard misses both",
+                () -> nodes.get(1, "/api/v1/shards").json().findValues("missing").stream()
                         .allMatch(missing ->
                                 missing.size() == 2 && !missing.toString().contains("node-1")));
         assertThat(nodes.get(1, "/api/v1/diagnosis").json().get("findings"))

@@ -44,8 +44,9 @@ final class RefusedNodeIT {
             String withHttp = "raft.http { embedded = on, port = " + http + " }";
             here.startWith(NODE, withHttp);
             log.await(REFUSAL);
-            assertThat(log.all()).anySatisfy(line -> assertThat(line)
-                    .contains(REFUSAL, "client.sh member replace", "Its data folder is " + nodes.data(NODE)));
+            assertThat(log.all())
+                    .anySatisfy(line -> assertThat(line)
+                            .contains(REFUSAL, "client.sh member replace", "Its data folder is " + nodes.data(NODE)));
             HttpResponse<String> ready = ready(http);
             assertThat(ready.statusCode()).isEqualTo(503);
             assertThat(ready.body()).contains(REFUSAL);

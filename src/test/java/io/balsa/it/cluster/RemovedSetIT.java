@@ -106,8 +106,9 @@ final class RemovedSetIT {
             assertIsRefused(removed.submit(new byte[1]));
             assertThatThrownBy(() -> join(misspelt.submit(new byte[1])))
                     .cause()
-                    .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                            .isEqualTo(Refusal.FOREIGN));
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.refusal()).isEqualTo(Refusal.FOREIGN));
         }
     }
 

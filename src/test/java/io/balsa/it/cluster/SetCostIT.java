@@ -112,8 +112,10 @@ final class SetCostIT {
             nodes.jvm("-Xmx2g");
             String url = nodes.serveHttp(nodes.ids().get(0));
             nodes.startAll();
-            nodes.await("both sets serve", () -> Stream.of("small", "large")
-                    .allMatch(set -> nodes.verb("--set", set, "scan").code() == 0));
+            nodes.await(
+                    "both sets serve",
+                    () -> Stream.of("small", "large")
+                            .allMatch(set -> nodes.verb("--set", set, "scan").code() == 0));
 
             timed(url, "small import " + input);
             timed(url, "small export --file " + folder.resolve("small.json"));

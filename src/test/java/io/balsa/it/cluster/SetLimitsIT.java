@@ -174,8 +174,9 @@ final class SetLimitsIT {
             TypedClient wallets = TypedClient.ofSet(client, SET.name());
             EventSubscription<Deposited> events = wallets.events("report", Deposited.class);
             assertThat(join(events.next(Duration.ZERO))).isEmpty();
-            Waiting.await("all shards use one connection", () -> metrics(cluster)
-                    .matches("(?s).*\nraft_http_tunnels\\S* 1.0\n.*"));
+            Waiting.await(
+                    "all shards use one connection",
+                    () -> metrics(cluster).matches("(?s).*\nraft_http_tunnels\\S* 1.0\n.*"));
             CompletableFuture<Void> goesOn = block(cluster.leader(), SET.group(SET.shardOf("slow")));
             CompletableFuture<Long> slow =
                     wallets.submit(new Deposit("slow", 1)).toCompletableFuture();

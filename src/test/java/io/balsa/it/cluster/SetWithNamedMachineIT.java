@@ -17,8 +17,10 @@ final class SetWithNamedMachineIT {
     void itsRemovalNeedsConsentWhateverItsSizeIs() {
         try (TestCluster cluster = TestCluster.of(KeyValueMachine::new)
                 .nodes(1)
-                .shards("mixed", 1, () -> NamedMachines.of(new KeyValueMachine())
-                        .with("orders", new Orders()))
+                .shards(
+                        "mixed",
+                        1,
+                        () -> NamedMachines.of(new KeyValueMachine()).with("orders", new Orders()))
                 .start()) {
             assertThatThrownBy(() -> Waiting.join(cluster.client().admin().removeSet("mixed", false)))
                     .hasMessageContaining("may hold data");

@@ -175,11 +175,15 @@ final class ShardedNodesIT {
         ShownOutput.check(
                 "shards-operations.md", "shard drain", verb("shard", "drain", LAST), ShardedNodesIT::withoutReports);
 
-        nodes.await("only main is left", () -> Set.of("main", "main.redo")
-                .containsAll(List.of(nodes.data(LAST).getParent().toFile().list())));
+        nodes.await(
+                "only main is left",
+                () -> Set.of("main", "main.redo")
+                        .containsAll(
+                                List.of(nodes.data(LAST).getParent().toFile().list())));
         assertThat(get(LAST, "/metrics")).doesNotContain("group=\"accounts");
-        nodes.await("a shard may use most of the 64 MiB", () -> verb("--group", SET.group(0), "status")
-                .matches("(?s).* of 6[0-3][.][0-9] MiB.*"));
+        nodes.await(
+                "a shard may use most of the 64 MiB",
+                () -> verb("--group", SET.group(0), "status").matches("(?s).* of 6[0-3][.][0-9] MiB.*"));
         verb("member", "remove", LAST);
         assertAllValues();
     }

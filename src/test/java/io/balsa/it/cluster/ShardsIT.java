@@ -227,8 +227,9 @@ final class ShardsIT {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(callback.toCompletableFuture()).isNotDone();
 
-            assertThat(shards).allSatisfy(shard -> assertThatThrownBy(() -> get(shard, "other"))
-                    .hasCauseInstanceOf(UnavailableException.class));
+            assertThat(shards)
+                    .allSatisfy(shard -> assertThatThrownBy(() -> get(shard, "other"))
+                            .hasCauseInstanceOf(UnavailableException.class));
         } finally {
             released.complete(null);
             remote.close();

@@ -34,9 +34,11 @@ final class ToolsInAnOutageIT {
     void verifyAndBackupReportAnOutageOfManyShardsOnce() throws Exception {
         try (Nodes nodes = started(3)) {
             nodes.crash(3);
-            Waiting.await("one line for all shards", () -> nodes.verb("verify")
-                    .err()
-                    .contains("not compared: node-3 (unreachable) (this applies to 12 shards of lots)"));
+            Waiting.await(
+                    "one line for all shards",
+                    () -> nodes.verb("verify")
+                            .err()
+                            .contains("not compared: node-3 (unreachable) (this applies to 12 shards of lots)"));
 
             nodes.crash(2);
             Waiting.await(

@@ -113,13 +113,12 @@ final class TransferIT {
             return Optional.empty();
         }
         String nextLeader = nodes.others(leader).get(random.nextInt(2));
-        long begin =
-                switch (target) {
-                    case HEALTHY -> offerToHealthy(leader, nextLeader);
-                    case LAGGING -> offerToLagging(leader, nextLeader);
-                    case STOPPED -> offerToStopped(leader, nextLeader);
-                    case UNKNOWN -> offerToUnknown(leader);
-                };
+        long begin = switch (target) {
+            case HEALTHY -> offerToHealthy(leader, nextLeader);
+            case LAGGING -> offerToLagging(leader, nextLeader);
+            case STOPPED -> offerToStopped(leader, nextLeader);
+            case UNKNOWN -> offerToUnknown(leader);
+        };
         counterClient.awaitMore(CALM_BEATS);
         long gap = counterClient.longestGapMillis(begin, System.nanoTime());
         bringBack(nextLeader);

@@ -154,8 +154,10 @@ final class TwoHistoriesIT {
     }
 
     private void awaitAlarm(String id) throws Exception {
-        nodes.await(id + " raises the alarm", () -> nodes.status(id).stream()
-                .flatMap(status -> status.alarms().stream())
-                .anyMatch(alarm -> alarm.name().equals(Alarm.OTHER_HISTORY)));
+        nodes.await(
+                id + " raises the alarm",
+                () -> nodes.status(id).stream()
+                        .flatMap(status -> status.alarms().stream())
+                        .anyMatch(alarm -> alarm.name().equals(Alarm.OTHER_HISTORY)));
     }
 }

@@ -165,8 +165,9 @@ final class VersionsIT {
             asReleased.of(id);
         }
         today.awaitLeaderAmong(nodes.ids());
-        nodes.await("the formats of the release are in use", () -> nodes.ids().stream()
-                .allMatch(id -> level(id) == release.formatLevel()));
+        nodes.await(
+                "the formats of the release are in use",
+                () -> nodes.ids().stream().allMatch(id -> level(id) == release.formatLevel()));
         return released;
     }
 

@@ -86,10 +86,12 @@ final class ShedLockIT {
         assertThatThrownBy(() -> lock.extend(LONG, SHORT)).isInstanceOf(IllegalStateException.class);
 
         assertFreeAfterShort("extended", () -> extended.extend(SHORT, Duration.ZERO));
-        assertFreeAfterShort("least", () -> locked(one, "least", LONG, Duration.ZERO)
-                .extend(LONG, SHORT)
-                .orElseThrow()
-                .unlock());
+        assertFreeAfterShort(
+                "least",
+                () -> locked(one, "least", LONG, Duration.ZERO)
+                        .extend(LONG, SHORT)
+                        .orElseThrow()
+                        .unlock());
     }
 
     @Test

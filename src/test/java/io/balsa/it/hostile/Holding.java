@@ -56,17 +56,15 @@ final class Holding {
     private void lock(Program program) {
         Coordination shared = program.shared();
         SharedLock lock = shared.lock("lock");
-        Optional<Held> held =
-                switch (random.nextInt(4)) {
-                    case 0 -> lock.tryAcquire();
-                    case 1 -> Optional.of(lock.acquire(patience()));
-                    case 2 -> Optional.of(join(lock.acquireAsync(patience())));
-                    default -> {
-                        CompletableFuture<Held> asked =
-                                lock.acquireAsync(patience()).toCompletableFuture();
-                        yield asked.cancel(false) ? Optional.empty() : Optional.of(asked.join());
-                    }
-                };
+        Optional<Held> held = switch (random.nextInt(4)) {
+            case 0 -> lock.tryAcquire();
+            case 1 -> Optional.of(lock.acquire(patience()));
+            case 2 -> Optional.of(join(lock.acquireAsync(patience())));
+            default -> {
+                CompletableFuture<Held> asked = lock.acquireAsync(patience()).toCompletableFuture();
+                yield asked.cancel(false) ? Optional.empty() : Optional.of(asked.join());
+            }
+        };
         held.ifPresent(own -> hold(shared, "lock", own, 1));
     }
 

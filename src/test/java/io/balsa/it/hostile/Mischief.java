@@ -34,9 +34,10 @@ enum Mischief {
             case BLOCKS -> block(Duration.ofSeconds(3));
             case THROWS -> throw new AssertionError("a mistake of the program");
             case CALLS_BACK ->
-                expecting(ledger, "a listener's call", () -> shared.lock("from a listener")
-                        .tryAcquire()
-                        .ifPresent(held -> held.close()));
+                expecting(
+                        ledger,
+                        "a listener's call",
+                        () -> shared.lock("from a listener").tryAcquire().ifPresent(held -> held.close()));
         }
     }
 

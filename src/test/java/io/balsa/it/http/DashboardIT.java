@@ -134,8 +134,9 @@ final class DashboardIT {
         nodes.crash(3);
         try {
             awaitSentence("No node leads, and nothing can be written: 1 of 3 answers");
-            Waiting.await("the list says why it is stale", () -> browser.text("trouble")
-                    .matches(".*That needs a leader.*This list is stale.*"));
+            Waiting.await(
+                    "the list says why it is stale",
+                    () -> browser.text("trouble").matches(".*That needs a leader.*This list is stale.*"));
             assertThat(browser.text("rows")).contains("kept");
             browser.go(page(1) + "#/");
             Waiting.await("the findings", () -> browser.text("raised").startsWith("no-quorum on cluster"));

@@ -51,10 +51,12 @@ final class DashboardListsIT {
         Path tokens = Files.writeString(folder.resolve("tokens"), "admin al " + ADMIN + "\nread eve " + READER + "\n");
         nodes = Nodes.started(
                 folder, 1, Map.of("raft.http.token-file", tokens.toString(), "raft.http.protect-reads", "on"));
-        Waiting.await("expiries are listed", () -> nodes.get(1, "/api/v1/kv", AS_ADMIN)
-                .json()
-                .path("knowsExpiries")
-                .asBoolean());
+        Waiting.await(
+                "expiries are listed",
+                () -> nodes.get(1, "/api/v1/kv", AS_ADMIN)
+                        .json()
+                        .path("knowsExpiries")
+                        .asBoolean());
         session = openSession();
         put("kv/" + encoded("odd/" + EVIL) + "?ttl=session", EVIL, "Idempotency-Key", session + ":1");
         put("locks/" + encoded("<b>" + "wide".repeat(40)), EVIL, "Idempotency-Key", session + ":2");

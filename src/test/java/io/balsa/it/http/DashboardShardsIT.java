@@ -83,8 +83,10 @@ final class DashboardShardsIT {
             Waiting.await(
                     "the link is shown", () -> browser.element("to-shards").isDisplayed());
             browser.click("to-shards");
-            Waiting.await("each shard has a row with its leader", () -> Group.SET.groups().stream()
-                    .allMatch(group -> browser.text("rows").contains(group + "node-")));
+            Waiting.await(
+                    "each shard has a row with its leader",
+                    () -> Group.SET.groups().stream()
+                            .allMatch(group -> browser.text("rows").contains(group + "node-")));
             assertThat(browser.complaints()).isEmpty();
         }
     }
@@ -138,7 +140,8 @@ final class DashboardShardsIT {
             return browser.text("set-rows").matches(".*: 48[1-9][0-9.]* (bytes|KiB)1[1-9][0-9,]*");
         });
         browser.go(nodes.url(1) + "/#/readers");
-        Waiting.await("the reader is behind", () -> browser.text("rows")
-                .matches("report[1-9][0-9,]*(at least [1-9]|unknown).*"));
+        Waiting.await(
+                "the reader is behind",
+                () -> browser.text("rows").matches("report[1-9][0-9,]*(at least [1-9]|unknown).*"));
     }
 }

@@ -266,8 +266,9 @@ final class HttpAccessIT {
     void aClientWithTlsThatGoesAwayDoesNotWaitAnyLonger() throws Exception {
         startWithTls();
         HttpClient reader = client("urn:balsa:read:eve");
-        Waiting.await("it knows reads that wait", () -> text(reader, "/api/v1/status")
-                .contains("\"formatLevel\":" + FormatLevel.NEWEST));
+        Waiting.await(
+                "it knows reads that wait",
+                () -> text(reader, "/api/v1/status").contains("\"formatLevel\":" + FormatLevel.NEWEST));
         String waiting = "raft_http_waiting_requests{cluster=\"http\",group=\"main\"} ";
         long index = new ObjectMapper()
                 .readTree(text(reader, "/api/v1/kv"))

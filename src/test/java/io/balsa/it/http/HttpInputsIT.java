@@ -217,8 +217,9 @@ final class HttpInputsIT {
                 removeWhenAsked(announced, body),
                 remove("Transfer-Encoding: chunked", "", Integer.toHexString(length), body, "0", "", ""));
 
-        assertThat(answers).allSatisfy(answer -> assertThat(answer)
-                .contains("HTTP/1.1 400 ", "this request takes no body, so send none"));
+        assertThat(answers)
+                .allSatisfy(answer ->
+                        assertThat(answer).contains("HTTP/1.1 400 ", "this request takes no body, so send none"));
         assertThat(nodes.get(1, KV + "kept").text()).isEqualTo("theirs");
     }
 

@@ -337,9 +337,10 @@ final class TunnelIT {
                         .header("Origin", "http://elsewhere.example")
                         .buildAsync(uri, new Listener())))
                 .cause()
-                .isInstanceOfSatisfying(WebSocketHandshakeException.class, refused -> assertThat(
-                                refused.getResponse().statusCode())
-                        .isEqualTo(403));
+                .isInstanceOfSatisfying(
+                        WebSocketHandshakeException.class,
+                        refused ->
+                                assertThat(refused.getResponse().statusCode()).isEqualTo(403));
         assertThat(nodes.get(1, "/api/v1/tunnel").text()).contains("Upgrade and Connection");
     }
 

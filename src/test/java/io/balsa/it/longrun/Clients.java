@@ -111,9 +111,11 @@ final class Clients implements AutoCloseable {
     /** Waits until the workers have read all slots once more, and the watches have got the last change. */
     void stop() throws Exception {
         over = true;
-        vigil.await("the end of the workers", () -> threads.keySet().stream()
-                .filter(name -> threads.get(name).isAlive())
-                .toList());
+        vigil.await(
+                "the end of the workers",
+                () -> threads.keySet().stream()
+                        .filter(name -> threads.get(name).isAlive())
+                        .toList());
         vigil.await("the last change", history::watchersBehind);
     }
 

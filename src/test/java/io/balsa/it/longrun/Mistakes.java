@@ -90,10 +90,12 @@ final class Mistakes {
             nodes.thaw(id);
         }
         Map<String, Long> copied = clients.acknowledged();
-        vigil.await("writes after the copies", () -> clients.acknowledged().entrySet().stream()
-                .filter(sum -> sum.getValue() < copied.get(sum.getKey()) + 2)
-                .map(Map.Entry::getKey)
-                .toList());
+        vigil.await(
+                "writes after the copies",
+                () -> clients.acknowledged().entrySet().stream()
+                        .filter(sum -> sum.getValue() < copied.get(sum.getKey()) + 2)
+                        .map(Map.Entry::getKey)
+                        .toList());
         operator.awaitSound();
     }
 

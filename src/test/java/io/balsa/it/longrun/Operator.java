@@ -78,13 +78,15 @@ final class Operator implements AutoCloseable {
             beginDrain(id);
             awaitSound();
         }
-        repeat("the removal of " + id, () -> admin.remove(id)
-                .exceptionallyCompose(failure -> admin.status().thenAccept(status -> {
-                    if (!(cause(failure) instanceof RefusedException)
-                            || status.member(id).isPresent()) {
-                        throw new CompletionException(cause(failure));
-                    }
-                })));
+        repeat(
+                "the removal of " + id,
+                () -> admin.remove(id)
+                        .exceptionallyCompose(failure -> admin.status().thenAccept(status -> {
+                            if (!(cause(failure) instanceof RefusedException)
+                                    || status.member(id).isPresent()) {
+                                throw new CompletionException(cause(failure));
+                            }
+                        })));
     }
 
     /** Returns when the cluster has the plan. */
@@ -109,9 +111,12 @@ final class Operator implements AutoCloseable {
         for (BalsaClient shard : nodes.shardsOf(connection)) {
             vigil.await(
                     "no replica that is set back",
-                    () -> attempt(shard.admin().status(), status -> status.leader()
-                            .map(leader -> attempt(shard.admin().nodes().status(address(leader)), this::replaceSetBack))
-                            .orElse(List.of("no leader"))));
+                    () -> attempt(
+                            shard.admin().status(),
+                            status -> status.leader()
+                                    .map(leader -> attempt(
+                                            shard.admin().nodes().status(address(leader)), this::replaceSetBack))
+                                    .orElse(List.of("no leader"))));
         }
     }
 

@@ -54,9 +54,10 @@ final class SlotWorker extends Worker {
     }
 
     private boolean read(String key) {
-        return call(Kind.GET, SlotCheck.MAP + "/" + key, () -> map.get(key)
-                        .map(value -> versionIn(key, value))
-                        .orElse(""))
+        return call(
+                        Kind.GET,
+                        SlotCheck.MAP + "/" + key,
+                        () -> map.get(key).map(value -> versionIn(key, value)).orElse(""))
                 .isDone();
     }
 }

@@ -123,8 +123,9 @@ final class PemRenewalIT {
 
     private void awaitPresented(String issuer, String algorithm) throws Exception {
         for (int each : List.of(port, http)) {
-            Waiting.await("the node presents a certificate of " + issuer, () -> presented(each)
-                    .equals(issuer + " " + algorithm));
+            Waiting.await(
+                    "the node presents a certificate of " + issuer,
+                    () -> presented(each).equals(issuer + " " + algorithm));
         }
     }
 

@@ -219,8 +219,10 @@ final class SecurityIT {
         Path renewed = OURS.issue(file("renewed"), "urn:balsa:node:node-3");
         Files.move(renewed, file("node-3"), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
 
-        nodes.await("another certificate", () -> !TlsClient.serial(nodes.port("node-3"), file("alice"), file("trust"))
-                .equals(before));
+        nodes.await(
+                "another certificate",
+                () -> !TlsClient.serial(nodes.port("node-3"), file("alice"), file("trust"))
+                        .equals(before));
     }
 
     /**

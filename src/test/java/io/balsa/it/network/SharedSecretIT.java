@@ -213,8 +213,9 @@ final class SharedSecretIT {
         nodes.set("raft.tls.handshake-timeout", "25 s");
         nodes.start(IntStream.rangeClosed(1, count).toArray());
         SSLContext holder = contextOf(file);
-        Waiting.await("HTTPS is served", () -> IntStream.rangeClosed(1, count)
-                .allMatch(node -> isAdmitted(holder, nodes.port(node), true)));
+        Waiting.await(
+                "HTTPS is served",
+                () -> IntStream.rangeClosed(1, count).allMatch(node -> isAdmitted(holder, nodes.port(node), true)));
     }
 
     private String create(String name) throws IOException {

@@ -79,8 +79,10 @@ final class ExtensionIT {
             Raft raft = Balsa.get(first).raft();
             Waiting.join(raft.submit(COMMAND));
             CoordinatedShutdown.get(first)
-                    .addTask(CoordinatedShutdown.PhaseClusterShutdown(), "write", () -> raft.submit(COMMAND)
-                            .thenApply(applied -> Done.done()));
+                    .addTask(
+                            CoordinatedShutdown.PhaseClusterShutdown(),
+                            "write",
+                            () -> raft.submit(COMMAND).thenApply(applied -> Done.done()));
 
             PekkoApplications.stop(first);
 

@@ -108,8 +108,9 @@ final class SplitBrainIT {
                     "a half has ended",
                     () -> running(first).isEmpty() || running(second).isEmpty());
             List<ActorSystem<Void>> rest = running(first).isEmpty() ? second : first;
-            Waiting.await("the other half has decided", () -> running(rest).stream()
-                    .allMatch(member -> PekkoApplications.up(member) <= rest.size()));
+            Waiting.await(
+                    "the other half has decided",
+                    () -> running(rest).stream().allMatch(member -> PekkoApplications.up(member) <= rest.size()));
             // When gossip has crossed the split, Pekko downs members of both halves, whichever of them has the lease.
             boolean indirect = split.kind() == Kind.ONE_WAY && resolver.has("IndirectlyConnected");
             System.out.println(split + ": " + running(first).size() + " and "

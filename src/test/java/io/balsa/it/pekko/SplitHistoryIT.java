@@ -213,12 +213,13 @@ final class SplitHistoryIT {
     /** Returns whether each of these members sees exactly these as up. */
     private static boolean lives(List<ActorSystem<Void>> half) {
         List<?> addresses = half.stream().map(ActorSystem::address).toList();
-        return half.stream().allMatch(member -> StreamSupport.stream(
-                        Cluster.get(member).state().getMembers().spliterator(), false)
-                .filter(other -> other.status().equals(MemberStatus.up()))
-                .map(Member::address)
-                .toList()
-                .equals(addresses));
+        return half.stream()
+                .allMatch(member -> StreamSupport.stream(
+                                Cluster.get(member).state().getMembers().spliterator(), false)
+                        .filter(other -> other.status().equals(MemberStatus.up()))
+                        .map(Member::address)
+                        .toList()
+                        .equals(addresses));
     }
 
     private static boolean hasEnded(ActorSystem<?> member) {

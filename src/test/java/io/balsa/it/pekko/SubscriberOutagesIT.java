@@ -185,8 +185,9 @@ final class SubscriberOutagesIT {
             assertThatThrownBy(subscriber.receiveMessage(LIMIT)::value).isInstanceOf(UnavailableException.class);
             assertThat(entries.receiveMessage(LIMIT).getError()).isInstanceOf(UnavailableException.class);
             PekkoApplications.stop(system);
-            assertThat(streams).allSatisfy(stream -> assertThatThrownBy(() -> join(stream))
-                    .hasCauseInstanceOf(UnavailableException.class));
+            assertThat(streams)
+                    .allSatisfy(stream ->
+                            assertThatThrownBy(() -> join(stream)).hasCauseInstanceOf(UnavailableException.class));
         }
     }
 

@@ -191,16 +191,19 @@ final class JournalOperationsIT {
         assertThat(join(states(application).getObject("profile|ann")).value()).contains("likes tea");
         assertThat(Row.after(0, application)).isEqualTo(inBackup);
         List<Row> lost = old.subList(inBackup.size(), old.size());
-        assertThat(lost).hasSize(3).allSatisfy(row -> assertThat(Row.after(row.offset(), application))
-                .isEmpty());
+        assertThat(lost)
+                .hasSize(3)
+                .allSatisfy(
+                        row -> assertThat(Row.after(row.offset(), application)).isEmpty());
 
         join(ann.write("restored", 4));
 
         List<Row> news = Row.after(Row.lastOffset(inBackup), application);
         assertThat(news).map(Row::sequenceNr).containsExactly(8L, 9L, 10L, 11L);
         assertThat(news.get(0).offset()).isGreaterThan(Row.lastOffset(old));
-        assertThat(lost).allSatisfy(row -> assertThat(Row.after(row.offset(), application))
-                .isEqualTo(news));
+        assertThat(lost)
+                .allSatisfy(
+                        row -> assertThat(Row.after(row.offset(), application)).isEqualTo(news));
     }
 
     /** Pekko ignores the class, and a class literal would be raw. */

@@ -79,9 +79,10 @@ final class OverwriteIT {
             verify();
         }
         assertThat(mostBytes).isLessThan(MOST_BYTES);
-        assertThat(heaps.values()).allSatisfy(used -> assertThat(used.get(LOOKS - 1) - used.get(0))
-                .as("the heap has grown, of %s KiB", used)
-                .isLessThan(MOST_GROWTH_KIB));
+        assertThat(heaps.values())
+                .allSatisfy(used -> assertThat(used.get(LOOKS - 1) - used.get(0))
+                        .as("the heap has grown, of %s KiB", used)
+                        .isLessThan(MOST_GROWTH_KIB));
     }
 
     private void comeBack(String down) throws Exception {

@@ -168,18 +168,21 @@ final class QuotaIT {
             return false;
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        assertThat(cause).isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                .isEqualTo(Outcome.Refusal.QUOTA));
+        assertThat(cause)
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Outcome.Refusal.QUOTA));
         return true;
     }
 
     private void awaitAll(String what, Predicate<AdminReply.Replica> condition) throws Exception {
         nodes.await(what, () -> {
             assertNoneHasEnded();
-            return nodes.ids().stream().allMatch(id -> nodes.status(id)
-                    .flatMap(AdminReply.Status::replica)
-                    .filter(condition)
-                    .isPresent());
+            return nodes.ids().stream()
+                    .allMatch(id -> nodes.status(id)
+                            .flatMap(AdminReply.Status::replica)
+                            .filter(condition)
+                            .isPresent());
         });
     }
 

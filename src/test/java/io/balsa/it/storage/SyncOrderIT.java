@@ -167,8 +167,9 @@ final class SyncOrderIT {
     }
 
     private void awaitTrace(String id, Pattern last) throws Exception {
-        Waiting.await("the end of the trace", () -> last.matcher(Files.readString(trace(id)))
-                .find());
+        Waiting.await(
+                "the end of the trace",
+                () -> last.matcher(Files.readString(trace(id))).find());
     }
 
     private Path trace(String id) {

@@ -179,9 +179,10 @@ final class DiskCluster implements AutoCloseable {
                     .limit(BULK_AT_ONCE)
                     .toList()
                     .forEach(Waiting::join);
-            return nodes.others(stopped).stream().map(nodes::status).allMatch(status -> status.filter(
-                            known -> known.firstIndex() > last)
-                    .isPresent());
+            return nodes.others(stopped).stream()
+                    .map(nodes::status)
+                    .allMatch(status ->
+                            status.filter(known -> known.firstIndex() > last).isPresent());
         });
     }
 
@@ -207,9 +208,10 @@ final class DiskCluster implements AutoCloseable {
         awaitSound();
         load.stop();
         Connection client = load.client();
-        await("the end of all expiring keys", () -> CheckedLoad.scan(
-                        client, CheckedLoad.EXPIRING, Consistency.LINEARIZABLE)
-                .isEmpty());
+        await(
+                "the end of all expiring keys",
+                () -> CheckedLoad.scan(client, CheckedLoad.EXPIRING, Consistency.LINEARIZABLE)
+                        .isEmpty());
         Verification compared = join(client.admin().verify(Waiting.LIMIT));
         assertThat(compared.isSound()).as("%s", compared).isTrue();
         assertThat(compared.digests()).containsOnlyKeys(nodes.ids());

@@ -135,8 +135,9 @@ final class StoreMoveIT {
     /** A node restores its newest snapshot, so the way back is free when each has one without the bulk. */
     private void removeBulk(Connection client) throws Exception {
         Map<String, ByteBuffer> bulk = CheckedLoad.scan(client, "bulk/", Consistency.LINEARIZABLE);
-        assertThat(bulk).hasSize(BULK).allSatisfy((key, value) -> assertThat(value.array())
-                .isEqualTo(Slot.value(key, 1, value.limit())));
+        assertThat(bulk)
+                .hasSize(BULK)
+                .allSatisfy((key, value) -> assertThat(value.array()).isEqualTo(Slot.value(key, 1, value.limit())));
         bulk.keySet().stream()
                 .map(key -> client.submit(new KvCommand.Delete(KeyValueClient.bytes(key)).encode()))
                 .toList()

@@ -129,17 +129,20 @@ final class ClusterExtensionIT {
 
     @Test
     void aFailedNodeIsTheFailureOfItsTestOfLaterOnesAndOfTheClass() {
-        assertThat(failuresOf(WithFailingNode.class)).hasSize(3).allSatisfy(failure -> assertThat(failure)
-                .isInstanceOf(AssertionError.class)
-                .hasRootCauseMessage(FailingMachine.BUG));
+        assertThat(failuresOf(WithFailingNode.class))
+                .hasSize(3)
+                .allSatisfy(failure ->
+                        assertThat(failure).isInstanceOf(AssertionError.class).hasRootCauseMessage(FailingMachine.BUG));
         assertThat(SEEN).hasSize(1);
     }
 
     @Test
     void aFailedStartIsTheOnlyFailure() {
-        assertThat(failuresOf(WithWrongSetting.class)).singleElement().satisfies(failure -> assertThat(failure)
-                .isInstanceOf(BadConfigException.class)
-                .hasNoSuppressedExceptions());
+        assertThat(failuresOf(WithWrongSetting.class))
+                .singleElement()
+                .satisfies(failure -> assertThat(failure)
+                        .isInstanceOf(BadConfigException.class)
+                        .hasNoSuppressedExceptions());
     }
 
     @Test

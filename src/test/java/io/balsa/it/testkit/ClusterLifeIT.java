@@ -34,9 +34,10 @@ final class ClusterLifeIT {
         // Longer than the test waits, so that only the failure of the node can end the request.
         TestCluster cluster = three.setting("raft.client.timeout", "10 m").start();
         try {
-            assertThat(cluster.nodes()).allSatisfy(node -> assertThat(formatLevel(node))
-                    .as("right after the start")
-                    .isEqualTo(FormatLevel.NEWEST));
+            assertThat(cluster.nodes())
+                    .allSatisfy(node -> assertThat(formatLevel(node))
+                            .as("right after the start")
+                            .isEqualTo(FormatLevel.NEWEST));
 
             assertThatThrownBy(() -> join(cluster.client().submit(FailingMachine.POISON)))
                     .hasMessageContaining(FailingMachine.BUG);

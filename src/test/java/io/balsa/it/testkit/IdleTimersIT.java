@@ -48,10 +48,12 @@ final class IdleTimersIT {
         @Override
         protected Handlers<Nothing> handlers() {
             return newHandlers()
-                    .onCommand(Wind.class, (state, wind) -> Effect.persist(state)
-                            .thenReply(true)
-                            .thenStartTimer("delay", new Ring("delay"), Duration.ofSeconds(6))
-                            .thenStartTimer("date", new Ring("date"), wind.date()))
+                    .onCommand(
+                            Wind.class,
+                            (state, wind) -> Effect.persist(state)
+                                    .thenReply(true)
+                                    .thenStartTimer("delay", new Ring("delay"), Duration.ofSeconds(6))
+                                    .thenStartTimer("date", new Ring("date"), wind.date()))
                     .onTimer(Ring.class, (state, ring) -> {
                         bell.accept(ring.why());
                         return Effect.persist(state).thenReply(true);

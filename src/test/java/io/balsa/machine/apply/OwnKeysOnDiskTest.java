@@ -46,10 +46,12 @@ final class OwnKeysOnDiskTest {
         protected DiskHandlers handlers() {
             return newHandlers()
                     .onCommand(Lots.Open.class, this::open)
-                    .onQuery(Lots.Has.class, (view, has) -> sellers.get(view, has.id())
-                            .isPresent())
-                    .readyWhen(Lots.Has.class, (view, has) -> sellers.get(view, has.id())
-                            .isPresent());
+                    .onQuery(
+                            Lots.Has.class,
+                            (view, has) -> sellers.get(view, has.id()).isPresent())
+                    .readyWhen(
+                            Lots.Has.class,
+                            (view, has) -> sellers.get(view, has.id()).isPresent());
         }
 
         private Boolean open(Store store, Lots.Open open) {

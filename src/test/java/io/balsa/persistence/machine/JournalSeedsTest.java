@@ -40,9 +40,11 @@ final class JournalSeedsTest {
         Simulation.Report report = Simulation.of(JournalMachine::new)
                 .commands(JournalSeedsTest::command)
                 .onReply(Append.class, (append, written, random) -> next(append, written.highest(), random))
-                .onReply(PutState.class, (put, written, random) -> Optional.of(written)
-                        .filter(refused -> !refused.stored())
-                        .map(refused -> new PutState(put.state().with(refused.highest() + 1, List.of("red")))))
+                .onReply(
+                        PutState.class,
+                        (put, written, random) -> Optional.of(written)
+                                .filter(refused -> !refused.stored())
+                                .map(refused -> new PutState(put.state().with(refused.highest() + 1, List.of("red")))))
                 .onReply(
                         AddPart.class,
                         (part, upload, random) -> upload.map(number -> random.nextBoolean()

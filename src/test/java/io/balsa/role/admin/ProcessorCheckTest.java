@@ -49,8 +49,10 @@ final class ProcessorCheckTest {
     void aLastingShortageIsLoggedEveryFiveMinutes() {
         fire(1000, LATE);
 
-        assertThat(check.getAllLogEntries()).hasSize(2).allSatisfy(entry -> assertThat(entry.message())
-                .contains("n1: it is short of CPU", "raise its CPU limit"));
+        assertThat(check.getAllLogEntries())
+                .hasSize(2)
+                .allSatisfy(
+                        entry -> assertThat(entry.message()).contains("n1: it is short of CPU", "raise its CPU limit"));
     }
 
     private void fire(int count, Duration after) {

@@ -74,8 +74,9 @@ final class CommitQueueTest {
 
         commitQueue.onApplied(8);
         Applier.Committed second = applier.expectMessageClass(Applier.Committed.class);
-        assertThat(second.blocks()).singleElement().matches(block -> block.first()
-                .equals(new EntryId(9, 2)));
+        assertThat(second.blocks())
+                .singleElement()
+                .matches(block -> block.first().equals(new EntryId(9, 2)));
     }
 
     /** The journal has synced entry 11 of term 1, which an entry of term 2 has replaced since (decision 1). */

@@ -27,11 +27,13 @@ final class AlarmFindingsTest {
 
     @Test
     void everyAlarmIsAFindingOfItsName() {
-        assertThat(Alarm.NAMES).allSatisfy(name -> assertThat(
-                        diagnose(status("n1"), status("n2", new Alarm(name, true, "what", "next")), status("n3"))
+        assertThat(Alarm.NAMES)
+                .allSatisfy(name -> assertThat(diagnose(
+                                        status("n1"), status("n2", new Alarm(name, true, "what", "next")), status("n3"))
                                 .findings())
-                .extracting(found -> found.kind() + " " + found.where() + " " + found.what() + " " + found.next())
-                .containsExactly(name + " n2 what next"));
+                        .extracting(
+                                found -> found.kind() + " " + found.where() + " " + found.what() + " " + found.next())
+                        .containsExactly(name + " n2 what next"));
     }
 
     @Test
@@ -59,8 +61,9 @@ final class AlarmFindingsTest {
         Replica upgraded = new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, List.of(), versions, Optional.empty());
         Diagnosis diagnosis = diagnose(status("n1"), status("n2"), status("n3", 1, 20_000, Optional.of(upgraded)));
 
-        assertThat(diagnosis.findings()).singleElement().satisfies(found -> assertThat(found.what())
-                .startsWith("the state machine bank stays at version 1"));
+        assertThat(diagnosis.findings())
+                .singleElement()
+                .satisfies(found -> assertThat(found.what()).startsWith("the state machine bank stays at version 1"));
         assertThat(new String(diagnosis.view().orElseThrow().toAnswer().in(Answer.Format.TABLE), UTF_8))
                 .containsPattern("bank +n2 +1 +1\n")
                 .containsPattern("bank +n3 +1 +1 to 2\n");

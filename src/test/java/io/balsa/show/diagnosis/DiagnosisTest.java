@@ -268,8 +268,9 @@ final class DiagnosisTest {
                 .orTimeout(1, TimeUnit.MINUTES)
                 .join();
 
-        assertThat(diagnosis.findings()).singleElement().satisfies(finding -> assertThat(finding.kind())
-                .isEqualTo(Kind.NODE_DOWN));
+        assertThat(diagnosis.findings())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.kind()).isEqualTo(Kind.NODE_DOWN));
     }
 
     /** Balsa's one timer keeps the order of the answer and the limits also on a busy machine. */

@@ -119,9 +119,10 @@ final class PlannerCluster {
         environment.runtime().afterEvery(checks::check);
         operate();
         until(
-                () -> servers.stream().allMatch(server -> server.inspection()
-                        .filter(now -> now.configuration().formatLevel() == FormatLevel.NEWEST)
-                        .isPresent()),
+                () -> servers.stream()
+                        .allMatch(server -> server.inspection()
+                                .filter(now -> now.configuration().formatLevel() == FormatLevel.NEWEST)
+                                .isPresent()),
                 "the newest formats");
         connect();
     }

@@ -203,9 +203,10 @@ public final class FaultInjector {
 
     private void snapshot(ClusterServer server) {
         context.note(server.id() + " is asked for a snapshot");
-        operator().ifPresentOrElse(operator -> operator.snapshot(server.id()), () -> cluster.members()
-                .adminClient()
-                .snapshot(server));
+        operator()
+                .ifPresentOrElse(
+                        operator -> operator.snapshot(server.id()),
+                        () -> cluster.members().adminClient().snapshot(server));
     }
 
     /** The program that sends the requests of an operator through the real client, if the run has one. */

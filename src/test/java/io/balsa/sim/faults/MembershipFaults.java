@@ -101,9 +101,11 @@ public final class MembershipFaults {
     public void count(EventCounts counts) {
         counts.add("disksLost", lost);
         counts.add("changesMade", answers(answer -> answer.refusal().isEmpty()));
-        counts.add("changesRefused", answers(answer -> answer.refusal()
-                .filter(refusal -> refusal != Refusal.NOT_LEADER)
-                .isPresent()));
+        counts.add(
+                "changesRefused",
+                answers(answer -> answer.refusal()
+                        .filter(refusal -> refusal != Refusal.NOT_LEADER)
+                        .isPresent()));
     }
 
     private long answers(Predicate<MembersChanged> which) {

@@ -103,8 +103,10 @@ public final class ReplicaOperator {
 
     /** Whether each member that runs has found another one with its state at the end of the log. */
     public boolean haveAllAgreed() {
-        return cluster.clusterState().runningMembers().stream().allMatch(server -> server.inspection()
-                .filter(now -> now.replicaStatus().agreedIndex() == now.last().index())
-                .isPresent());
+        return cluster.clusterState().runningMembers().stream()
+                .allMatch(server -> server.inspection()
+                        .filter(now ->
+                                now.replicaStatus().agreedIndex() == now.last().index())
+                        .isPresent());
     }
 }

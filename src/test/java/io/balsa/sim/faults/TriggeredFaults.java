@@ -286,9 +286,10 @@ final class TriggeredFaults implements SimNetwork.Tap {
 
     /** Asks these servers for a snapshot now, and {@code times} more times at random intervals. */
     private void requestSnapshots(List<NodeId> ids, SplittableRandom random, int times) {
-        ids.stream().map(cluster::server).filter(ClusterServer::isUp).forEach(server -> cluster.members()
-                .adminClient()
-                .snapshot(server));
+        ids.stream()
+                .map(cluster::server)
+                .filter(ClusterServer::isUp)
+                .forEach(server -> cluster.members().adminClient().snapshot(server));
         if (times > 0) {
             faultSchedule.later(random, 20, 250, () -> requestSnapshots(ids, random, times - 1));
         }

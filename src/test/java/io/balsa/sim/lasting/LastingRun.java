@@ -92,8 +92,9 @@ public final class LastingRun {
 
     private Optional<Duration> tickInterval(Sender sender) {
         ClusterServer server = cluster.server(sender.from());
-        return server.inspection().filter(now -> now.role().equals("Leader")).map(now -> server.leadership()
-                .tickInterval());
+        return server.inspection()
+                .filter(now -> now.role().equals("Leader"))
+                .map(now -> server.leadership().tickInterval());
     }
 
     /** @throws Violation when a check fails, with the last events of the run */

@@ -147,13 +147,12 @@ final class RealClientLoad {
     }
 
     private RaftClient.Command query(ClientProcess owner) {
-        Freshness freshness =
-                switch (random.nextInt(4)) {
-                    case 0 -> Freshness.of(Consistency.LINEARIZABLE);
-                    case 1 -> Freshness.linearizableAnywhere();
-                    case 2 -> Freshness.of(Consistency.LEASE);
-                    default -> Freshness.within(Duration.ofMillis(1 + random.nextInt(500)));
-                };
+        Freshness freshness = switch (random.nextInt(4)) {
+            case 0 -> Freshness.of(Consistency.LINEARIZABLE);
+            case 1 -> Freshness.linearizableAnywhere();
+            case 2 -> Freshness.of(Consistency.LEASE);
+            default -> Freshness.within(Duration.ofMillis(1 + random.nextInt(500)));
+        };
         boolean stale = freshness.consistency() == Consistency.STALE;
         ClientHistory.ReadStart start = stale ? clientHistory.beginStaleRead() : clientHistory.beginRead();
         return new RaftClient.Query(SimMachine.fingerprintQuery(), freshness, outcome -> {

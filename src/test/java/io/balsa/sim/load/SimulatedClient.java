@@ -154,12 +154,11 @@ public final class SimulatedClient {
     }
 
     private Read newRead() {
-        Consistency how =
-                switch (random.nextInt(3)) {
-                    case 0 -> Consistency.LINEARIZABLE;
-                    case 1 -> Consistency.LEASE;
-                    default -> Consistency.STALE;
-                };
+        Consistency how = switch (random.nextInt(3)) {
+            case 0 -> Consistency.LINEARIZABLE;
+            case 1 -> Consistency.LEASE;
+            default -> Consistency.STALE;
+        };
         boolean stale = how == Consistency.STALE;
         long maxAge = stale ? 1L + random.nextInt(LONGEST_AGE) : ClientRequest.Query.ANY_AGE;
         return new Read(stale ? clientHistory.beginStaleRead() : clientHistory.beginRead(), how, maxAge);

@@ -163,11 +163,12 @@ final class Repair {
         }
         // A leader tells its operator of a folder that is not the one which it has met.
         Optional<Long> met = HistoryChecks.folderMetBy(leader, id);
-        boolean replaced = server.inspection().stream().anyMatch(now -> members.storageOf(id)
-                .map(named -> named != now.storageId())
-                .orElse(server.settings().membership().join()
-                        || now.last().index() == 0
-                        || met.orElse(now.storageId()) != now.storageId()));
+        boolean replaced = server.inspection().stream()
+                .anyMatch(now -> members.storageOf(id)
+                        .map(named -> named != now.storageId())
+                        .orElse(server.settings().membership().join()
+                                || now.last().index() == 0
+                                || met.orElse(now.storageId()) != now.storageId()));
         return replaced ? Optional.of(Members.renewing(id.name())) : Optional.empty();
     }
 

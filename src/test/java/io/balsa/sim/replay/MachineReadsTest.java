@@ -70,8 +70,9 @@ final class MachineReadsTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void aReadIsNamedWithTheUsersLine(String words) {
-        assertThat(readsOf(words)).anySatisfy(read -> assertThat(read)
-                .contains(words, "$Runner.lambda$handlers$0(ReadingMachines.java:"));
+        assertThat(readsOf(words))
+                .anySatisfy(
+                        read -> assertThat(read).contains(words, "$Runner.lambda$handlers$0(ReadingMachines.java:"));
     }
 
     @ParameterizedTest

@@ -110,8 +110,9 @@ final class RunRecorderTest {
         Set<String> words = new TreeSet<>();
         lines.forEach(line -> collect(line, words));
 
-        assertThat(words).hasSizeGreaterThan(50).allSatisfy(word -> assertThat(page)
-                .contains("`" + word + "`"));
+        assertThat(words)
+                .hasSizeGreaterThan(50)
+                .allSatisfy(word -> assertThat(page).contains("`" + word + "`"));
     }
 
     /** Collects the names of all fields, events and kinds of messages. */

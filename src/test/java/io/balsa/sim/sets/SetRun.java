@@ -107,8 +107,10 @@ public final class SetRun {
     /** Returns what has happened, with the hash of all messages. */
     public EventCounts play() {
         cluster.bootAll();
-        until("all shards run", () -> GROUPS.stream()
-                .allMatch(group -> SetOperator.votersOf(cluster, group).isPresent()));
+        until(
+                "all shards run",
+                () -> GROUPS.stream()
+                        .allMatch(group -> SetOperator.votersOf(cluster, group).isPresent()));
         Stream.generate(this::startUser).limit(3).forEach(users::add);
         until("all shards serve", () -> users.get(0).firstVoters().size() == GROUPS.size());
         network.use(LOSSY);
@@ -191,8 +193,10 @@ public final class SetRun {
 
     private void awaitOpenCalls() {
         programs().forEach(SetProgram::rest);
-        until("every call ends", () -> programs()
-                .allMatch(program -> program.openCalls().stream().allMatch(JobUser.NEXT_EVENT::equals)));
+        until(
+                "every call ends",
+                () -> programs()
+                        .allMatch(program -> program.openCalls().stream().allMatch(JobUser.NEXT_EVENT::equals)));
     }
 
     private void check() {
@@ -234,9 +238,10 @@ public final class SetRun {
     }
 
     private void requireNoExit() {
-        cluster.nodes().forEach(node -> node.failure().ifPresent(cause -> {
-            throw new AssertionError(node.id() + " has failed", cause);
-        }));
+        cluster.nodes()
+                .forEach(node -> node.failure().ifPresent(cause -> {
+                    throw new AssertionError(node.id() + " has failed", cause);
+                }));
     }
 
     private <T> T any(List<T> choices) {

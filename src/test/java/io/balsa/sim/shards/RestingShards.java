@@ -102,9 +102,10 @@ public record RestingShards(ShardedCluster cluster) {
     public void await(String what, Duration limit, BooleanSupplier condition) {
         long end = cluster.environment().runtime().nanos() + limit.toNanos();
         while (!condition.getAsBoolean()) {
-            cluster.nodes().forEach(node -> node.failure().ifPresent(cause -> {
-                throw new AssertionError(node.id() + " has failed", cause);
-            }));
+            cluster.nodes()
+                    .forEach(node -> node.failure().ifPresent(cause -> {
+                        throw new AssertionError(node.id() + " has failed", cause);
+                    }));
             if (cluster.environment().runtime().nanos() > end) {
                 throw new AssertionError("no " + what + ": "
                         + cluster.set().groups().stream().map(this::describe).toList());

@@ -164,12 +164,16 @@ public final class ShardOperator {
     /** Waits until all shards are whole, and each node has the folders of the layout and no others. */
     public void awaitRest() {
         awaitWhole(cluster.set().groups());
-        await(AdminQuestion.Plain.SHARDS, lists -> cluster.nodes().stream().allMatch(node -> node.storedShards()
-                .equals(lists.get(0).shards().stream()
-                        .filter(shard -> shard.concerns(node.id().name()))
-                        .map(ShardStatus::group)
-                        .sorted()
-                        .toList())));
+        await(
+                AdminQuestion.Plain.SHARDS,
+                lists -> cluster.nodes().stream()
+                        .allMatch(node -> node.storedShards()
+                                .equals(lists.get(0).shards().stream()
+                                        .filter(shard ->
+                                                shard.concerns(node.id().name()))
+                                        .map(ShardStatus::group)
+                                        .sorted()
+                                        .toList())));
     }
 
     private void await(AdminQuestion question, Predicate<List<AdminReply.ShardList>> condition) {

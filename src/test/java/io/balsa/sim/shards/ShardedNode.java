@@ -415,9 +415,13 @@ public final class ShardedNode {
         if (!environment.runtime().isStalled()) {
             check.run();
         } else {
-            environment.runtime().after(0, () -> Optional.of(check)
-                    .filter(any -> sender.isUp())
-                    .ifPresent(Runnable::run));
+            environment
+                    .runtime()
+                    .after(
+                            0,
+                            () -> Optional.of(check)
+                                    .filter(any -> sender.isUp())
+                                    .ifPresent(Runnable::run));
         }
     }
 

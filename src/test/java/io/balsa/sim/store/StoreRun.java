@@ -76,13 +76,12 @@ public final class StoreRun {
 
     private Settings.Store settings(NodeId node) {
         int number = Math.floorMod(node.name().hashCode(), 4);
-        boolean onDisk =
-                switch (conditions.keyValues()) {
-                    case HEAP -> false;
-                    case DISK -> true;
-                    case MIXED -> number % 2 == 0;
-                    case CHANGING -> random.nextInt(3) > 0;
-                };
+        boolean onDisk = switch (conditions.keyValues()) {
+            case HEAP -> false;
+            case DISK -> true;
+            case MIXED -> number % 2 == 0;
+            case CHANGING -> random.nextInt(3) > 0;
+        };
         long quota = conditions.quotaBytes() == 0 ? 0 : conditions.quotaBytes() + 100L * number;
         return new Settings.Store(
                 onDisk,
@@ -199,9 +198,10 @@ public final class StoreRun {
         replicas.get(server.id()).forEach(StoreReplica::readAll);
         return storeOf(server).orElseThrow().isSound()
                 && !server.inspection().orElseThrow().replicaStatus().refilling()
-                && StoreFiles.snapshots(server.disk()).stream().limit(1).allMatch(newest -> StoreFiles.unusable(
-                                server.disk(), newest)
-                        .isEmpty());
+                && StoreFiles.snapshots(server.disk()).stream()
+                        .limit(1)
+                        .allMatch(newest ->
+                                StoreFiles.unusable(server.disk(), newest).isEmpty());
     }
 
     /** Has the members take a last snapshot, which deletes the files that they no longer need. */

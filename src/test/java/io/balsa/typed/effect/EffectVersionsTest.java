@@ -65,12 +65,14 @@ final class EffectVersionsTest {
         return kind == Scripted.HEAP
                 ? new OnHeap(handlers -> handlers.after(new OnHeap(first -> first), state -> state)
                         .migrateTimers(Alarm.class, alarm -> new Renamed(alarm.script()))
-                        .onTimer(Renamed.class, (state, timer) -> Effect.persist(state)
-                                .thenEmit(new Note("new"))))
+                        .onTimer(
+                                Renamed.class,
+                                (state, timer) -> Effect.persist(state).thenEmit(new Note("new"))))
                 : new OnDisk(handlers -> handlers.after(new OnDisk(first -> first), (old, store) -> {})
                         .migrateTimers(Alarm.class, alarm -> new Renamed(alarm.script()))
-                        .onTimer(Renamed.class, (store, timer, origin) -> Effect.none()
-                                .thenEmit(new Note("new"))));
+                        .onTimer(
+                                Renamed.class,
+                                (store, timer, origin) -> Effect.none().thenEmit(new Note("new"))));
     }
 
     @ParameterizedTest
@@ -141,8 +143,10 @@ final class EffectVersionsTest {
         EffectReplica replica = new EffectReplica(() ->
                 new Bare(handlers -> handlers.onCommand(Scripted.Hold.class, (state, hold) -> Effect.reply("held"))
                         .emits(Note.class)
-                        .onSessionEnded(Scripted.Hold.class, (state, origin, date) -> Effect.persist(state)
-                                .thenEmit(new Note(date.toEpochMilli() / (origin.session() - 2) + " ended")))));
+                        .onSessionEnded(
+                                Scripted.Hold.class,
+                                (state, origin, date) -> Effect.persist(state)
+                                        .thenEmit(new Note(date.toEpochMilli() / (origin.session() - 2) + " ended")))));
         replica.stamp(0, 0, 0);
         List.of(replica.open(10), replica.open(10)).forEach(session -> replica.hold(session, ""));
         replica.failAndSkipAt(20);
@@ -167,8 +171,8 @@ final class EffectVersionsTest {
 
     @Test
     void aVersionThatWouldLoseTheTimersOfTheOneBeforeDoesNotStart() {
-        assertThatThrownBy(
-                        () -> new Bare(handlers -> handlers.after(new OnHeap(first -> first), state -> state)).state())
+        assertThatThrownBy(() ->
+                        new Bare(handlers -> handlers.after(new OnHeap(first -> first), state -> state)).state())
                 .hasMessageContainingAll("Alarm is a timer of the version before", "migrateTimers");
     }
 
@@ -272,9 +276,9 @@ final class EffectVersionsTest {
 
     @Test
     void aHandlerOnDiskCannotPersist() {
-        EffectReplica replica = new EffectReplica(() -> new OnDisk(handlers ->
-                handlers.onCommandWithEffect(Do.class, (store, command, origin) -> Effect.persist(new State(1))
-                        .thenReply("done"))));
+        EffectReplica replica = new EffectReplica(() -> new OnDisk(handlers -> handlers.onCommandWithEffect(
+                Do.class,
+                (store, command, origin) -> Effect.persist(new State(1)).thenReply("done"))));
 
         assertThatThrownBy(() -> replica.run("nothing")).hasMessageContaining("has no state to persist");
     }

@@ -110,8 +110,9 @@ public enum Scripted {
                     .onQuery(Peek.class, (state, query) -> state.tokens())
                     .onQuery(Tokens.class, (state, query) -> state.tokens())
                     .readyWhen(Tokens.class, (state, query) -> state.tokens() >= query.least())
-                    .sized(state -> 1024 * state.tokens(), command -> command.toString()
-                            .contains("add")));
+                    .sized(
+                            state -> 1024 * state.tokens(),
+                            command -> command.toString().contains("add")));
         }
 
         private static Effect<State, String> run(State state, String script, Origin origin) {

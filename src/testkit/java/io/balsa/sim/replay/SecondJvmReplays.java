@@ -87,11 +87,12 @@ final class SecondJvmReplays implements AutoCloseable {
     private Optional<Counterexample> runRound(List<Step> steps, List<Observation> model) {
         other = here.other(rounds);
         List<Observation> seen = replay(steps, other, rounds++ < RELOADS, false);
-        return Counterexample.between(Cause.OTHER_JVM, steps, model, seen).map(found -> CONDITIONS.stream()
-                .map(cause -> findCondition(cause, found.steps(), false))
-                .flatMap(Optional::stream)
-                .findFirst()
-                .orElse(found));
+        return Counterexample.between(Cause.OTHER_JVM, steps, model, seen)
+                .map(found -> CONDITIONS.stream()
+                        .map(cause -> findCondition(cause, found.steps(), false))
+                        .flatMap(Optional::stream)
+                        .findFirst()
+                        .orElse(found));
     }
 
     static boolean canFind(Cause cause) {

@@ -71,9 +71,12 @@ final class SuspectLines {
 
     private void read(Class<?> type) {
         String text = LISTINGS.get(type);
-        SOURCE.matcher(text).results().findFirst().ifPresent(source -> Pattern.compile("\\R\\R")
-                .splitAsStream(text)
-                .forEach(method -> readMethod(source.group(1), method)));
+        SOURCE.matcher(text)
+                .results()
+                .findFirst()
+                .ifPresent(source -> Pattern.compile("\\R\\R")
+                        .splitAsStream(text)
+                        .forEach(method -> readMethod(source.group(1), method)));
         Stream<Class<?>> used = INSTRUCTION.matcher(text).results().flatMap(call -> ownerOf(call.group(3), type));
         Stream.concat(Stream.of(type.getDeclaredClasses()), used)
                 .filter(other -> isBeside(other, type) && !classes.contains(other))

@@ -47,11 +47,14 @@ public final class SimDialer implements Dialer {
     private record Forwarded(ActorRef<?> actor, SimRoute route, boolean large) {}
 
     public SimDialer(NodeId id, SimEnvironment environment, Collection<? extends SimServer> servers) {
-        this(id, environment, address -> servers.stream()
-                .filter(server -> SimEnvironment.address(server.id()).equals(address))
-                .map(server -> new Receiver(server.id(), server::receive))
-                .findFirst()
-                .orElseThrow());
+        this(
+                id,
+                environment,
+                address -> servers.stream()
+                        .filter(server -> SimEnvironment.address(server.id()).equals(address))
+                        .map(server -> new Receiver(server.id(), server::receive))
+                        .findFirst()
+                        .orElseThrow());
     }
 
     public SimDialer(NodeId id, SimEnvironment environment, Function<String, Receiver> receivers) {
@@ -97,8 +100,9 @@ public final class SimDialer implements Dialer {
         private void send(RaftMessage message, boolean large) {
             Object request = withForwarders(message, new SimRoute(receiver.id(), id), client);
             Transmission transmission = new Transmission(new SimRoute(id, receiver.id()), request, large);
-            environment.network().send(process, transmission, arrived -> receiver.receive()
-                    .accept((RaftMessage) arrived));
+            environment
+                    .network()
+                    .send(process, transmission, arrived -> receiver.receive().accept((RaftMessage) arrived));
         }
     }
 
