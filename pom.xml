@@ -50,7 +50,7 @@
     <api.skip>true</api.skip>
     <api.internal/>
     <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/14a5ccd</last.release>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <skipTests>false</skipTests>
     <!-- Whether bin/cds.sh is left out. It pays off only in the profile all, whose tests start many processes. -->
     <cds.skip>true</cds.skip>
@@ -70,17 +70,17 @@
     <!-- For the distribution and the tests. A program that embeds a node gets the Jackson of its Pekko. -->
     <jackson.version>2.23.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.17</jline.version>
+    <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <asm.version>9.10.1</asm.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <asm.version>9.11.1</asm.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -90,13 +90,12 @@
     <!-- Version 3 needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <selenium.version>4.52.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
 
-    <!-- 2.42.0 is the last Error Prone that runs on JDK 17. -->
-    <error-prone.version>2.42.0</error-prone.version>
-    <palantir-java-format.version>2.80.0</palantir-java-format.version>
-    <checkstyle.version>11.1.0</checkstyle.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <jacoco.version>0.8.16</jacoco.version>
     <!-- The profile lint puts Error Prone here. -->
     <linter>-Xdiags:compact</linter>
@@ -240,7 +239,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -251,7 +250,7 @@
             <locale>en</locale>
             <sourceFileIncludes>${javadoc.files}</sourceFileIncludes>
             <!--
-              Internal classes come from the jar. Where javadoc 17 finds their sources, it fails with "unknown element"; and
+              Internal classes come from the jar. Where javadoc finds their sources, it can fail with "unknown element"; and
               where it looks for modules, with the name of Jackson's Scala jar.
             -->
             <legacyMode>true</legacyMode>
@@ -280,12 +279,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -295,7 +294,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.jacoco</groupId>
@@ -377,7 +376,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>requirements</id>
@@ -387,10 +386,10 @@
                 <configuration>
                   <rules>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,)</version>
                     </requireJavaVersion>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requirePluginVersions/>
                     <banDuplicatePomDependencyVersions/>

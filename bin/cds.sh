@@ -7,7 +7,7 @@ usage: bin/cds.sh [--if-missing]
 
 Runs three nodes and a client for a few seconds, and saves a class archive in lib/cds-…/, or in ~/.cache/balsa if lib is
 read-only. bin/node.sh and bin/client.sh then use the archive, as long as the JDK and the jars stay the same.
-On Java 25 or newer, the nodes also run under load for half a minute, to create an ahead-of-time cache.
+The nodes also run under load for half a minute, to create an ahead-of-time cache.
 To stop using the archive, delete it, or set BALSA_ARCHIVE to an empty value.
 With --if-missing, the script does nothing if the archive exists or BALSA_ARCHIVE is set.
 Exit codes: 0 created, 2 usage or no Java, 6 no folder is writable, 70 a node or the client failed, 130 interrupted.
@@ -130,7 +130,7 @@ done
 "$java" -cp "$jars" io.balsa.launcher.HealthCheck "http://127.0.0.1:$((port + 1000))/api/v1/kv/greeting" >/dev/null 2>&1 || true
 stop
 
-# Joins the lists. Newer versions of Java number the classes of each list, and Java 17 crashes at a repeated line.
+# Joins the lists, without the numbers that Java gives the classes of each.
 sed -e '/ source: /d' -e 's/ id: .*//' ./*.classes | awk '!seen[$0]++' >classes
 
 # Unlike an archive that a program writes at its exit, this kind also has old class files and ready objects of the JDK.
@@ -149,7 +149,7 @@ ls -l "$place/node.jsa"
 cd "$(dirname "$place")"
 ls -dt cds-* | tail -n +4 | while IFS= read -r old; do rm -rf "./$old"; done
 
-# Java 25 can also keep what its compiler has learnt. The node n0 records that, as a follower and as the leader.
+# Java can also keep what its compiler has learnt. The node n0 records that, as a follower and as the leader.
 profile() {
     export BALSA_ARCHIVE=node.jsa JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1"
     [ "$1" != n0 ] || BALSA_ARCHIVE='' JAVA_OPTS="-Xmx512m -XX:TieredStopAtLevel=4 -XX:AOTMode=record -XX:AOTConfiguration=profiles"
@@ -157,25 +157,23 @@ profile() {
     shift
     exec "$@"
 }
-if [ "$version" -ge 25 ]; then
-    cd "$work"
-    rm -f "$place/node.aot"
-    failed() {
-        tail -n 5 ./*.out >&2
-        echo "there is no ahead-of-time cache, because $1; the nodes use the class archive" >&2
-        exit 0
-    }
-    start_with profile
-    # A transfer may fail on a slow machine. The cache then only knows less.
-    for verb in 'put greeting hello' 'leader transfer n1' 'bench --seconds 15' 'leader transfer n0' 'bench --seconds 15'; do
-        (profile client "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m $verb) \
-            </dev/null >>client.out 2>&1 || true
-    done
-    stop
-    # Without machine code, because an image may run on another kind of processor.
-    "$java" -XX:+UseG1GC -Xmx512m --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
-        -XX:AOTMode=create -XX:AOTConfiguration=profiles -XX:AOTCache="$place/node.aot.$$" -cp "$jars" >dump.out 2>&1 ||
-        failed "Java has failed"
-    mv "$place/node.aot.$$" "$place/node.aot"
-    ls -l "$place/node.aot"
-fi
+cd "$work"
+rm -f "$place/node.aot"
+failed() {
+    tail -n 5 ./*.out >&2
+    echo "there is no ahead-of-time cache, because $1; the nodes use the class archive" >&2
+    exit 0
+}
+start_with profile
+# A transfer may fail on a slow machine. The cache then only knows less.
+for verb in 'put greeting hello' 'leader transfer n1' 'bench --seconds 15' 'leader transfer n0' 'bench --seconds 15'; do
+    (profile client "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m $verb) \
+        </dev/null >>client.out 2>&1 || true
+done
+stop
+# Without machine code, because an image may run on another kind of processor.
+"$java" -XX:+UseG1GC -Xmx512m --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
+    -XX:AOTMode=create -XX:AOTConfiguration=profiles -XX:AOTCache="$place/node.aot.$$" -cp "$jars" >dump.out 2>&1 ||
+    failed "Java has failed"
+mv "$place/node.aot.$$" "$place/node.aot"
+ls -l "$place/node.aot"

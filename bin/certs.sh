@@ -72,7 +72,7 @@ fi
 [ "$verb" != authority ] || : "${days:=3650}"
 : "${days:=365}"
 keytool=${java%java}keytool
-command -v "$keytool" >/dev/null || fail 2 "there is no $keytool" "install a JDK, 17 or newer, or set JAVA_HOME to one"
+command -v "$keytool" >/dev/null || fail 2 "there is no $keytool" "install a JDK, 25 or newer, or set JAVA_HOME to one"
 case $days in 0* | *[!0-9]*) fail 2 "--days $days is not a number" "write --days 365" ;; esac
 
 new() {

@@ -6,11 +6,11 @@ fail() {
 }
 
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-command -v "$java" >/dev/null || fail "there is no $java" "install a JDK, 17 or newer, or set JAVA_HOME to one"
+command -v "$java" >/dev/null || fail "there is no $java" "install a JDK, 25 or newer, or set JAVA_HOME to one"
 release=$(unset JDK_JAVA_OPTIONS && "$java" -fullversion 2>&1) || true # unlike -version, this starts no JVM
 version=${release#*version \"}
 version=${version%%[!0-9]*}
-[ "${version:-0}" -ge 17 ] || fail "$java is not Java 17 or newer: $release" "set JAVA_HOME to a JDK, 17 or newer"
+[ "${version:-0}" -ge 25 ] || fail "$java is not Java 25 or newer: $release" "set JAVA_HOME to a JDK, 25 or newer"
 
 # Without a working locale, as under cron and in containers, Java finds only files whose names are ASCII.
 case $(locale charmap 2>&1) in

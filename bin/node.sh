@@ -41,7 +41,7 @@ case "$options $given" in
     *TieredStopAtLevel=1*) options="-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,java/*.*,10.0 $options" ;;
 esac
 
-# On Java 25 and newer, bin/cds.sh also makes an ahead-of-time cache. Some options rule it out, but not the archive.
+# bin/cds.sh also makes an ahead-of-time cache. Some options rule it out, but not the archive.
 sharing=-XX:SharedArchiveFile
 case $given in
     *-Xshare* | *-XX:Shared* | *Archive* | *LoadedClassList* | *AOT* | *agent* | *jdwp* | *--add-* | *-module* | \

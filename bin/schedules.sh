@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs real threads under Fray, which chooses their schedule: bin/schedules.sh [--seeds N] [--seed S] [SCENARIO ...]
-# Fray needs Linux on x86-64 and a JDK 25: the one in JDK25_HOME, or else conda-forge's, which micromamba fetches once.
+# Fray needs Linux on x86-64 and exactly Java 25.
 # Exit codes: 0 all has passed, 1 a seed has failed, 2 usage, or something is missing.
 set -eu
 
@@ -22,13 +22,11 @@ done
 case ${1:-} in -*) fail "$1 is no option, or has no number" "bin/schedules.sh --help" ;; esac
 sources=$home/src/test/schedules
 work=$home/target/schedules
-jdk=${JDK25_HOME:-$work/jdk/lib/jvm}
+jdk=$(readlink -f "$(command -v "$java")")
+jdk=${jdk%/bin/java}
 quick='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
-[ -x "$jdk/bin/java" ] || [ -n "${JDK25_HOME:-}" ] ||
-    micromamba create -q -y -p "$work/jdk" -c conda-forge --no-deps openjdk=25.0.2 >&2 || true
-grep -qs '^JAVA_VERSION="25[."]' "$jdk/release" ||
-    fail "there is no JDK 25 in $jdk" "set JDK25_HOME, or install micromamba"
+[ "$version" = 25 ] || fail "Fray does not support Java $version" "set JAVA_HOME to a JDK 25"
 
 # The hooks are for one build of the JDK.
 key=$(cat "$jdk/release" "$sources/pom.xml" "$sources/InstrumentJdk.java" | cksum)

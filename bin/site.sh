@@ -51,8 +51,6 @@ src/site/links.py $work/api $work/markdown
 MDBOOK_LOG=warn mdbook build $work
 # Debian's JDK writes links to its own scripts, which another computer would not have.
 cp -RL $work/api $work/book
-# Javadoc 17 writes a wrong anchor into its list of constants.
-sed 's|href="#io.balsa"|href="#"|' $work/api/constant-values.html >$work/book/api/constant-values.html
 
 lychee --offline --include-fragments --no-progress "$work/book/**/*.html" ||
     fail "the site has dead links" "mend the pages or the Javadoc that the list above names"

@@ -30,6 +30,7 @@ done
 # shellcheck disable=SC2086
 [ $# -gt 0 ] || set -- ${parts% kubernetes}
 
+PATH=$home/target/openjdk/bin:$home/target/nodejs/bin:$home/target/maven/bin:$PATH
 PATH=$PATH:$home/target/nginx/usr/sbin:$home/target/helm/bin
 mkdir -p target/soak
 failed=

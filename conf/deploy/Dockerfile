@@ -5,7 +5,7 @@
 # your own, mount the file and name it instead. compose.yml has three nodes. There is no default, with which each
 # replica of a service would be a cluster of its own.
 # State on disk needs libstdc++, which this image has. On Alpine, add the package libstdc++.
-ARG JAVA_IMAGE=eclipse-temurin:17.0.21_9-jre-noble
+ARG JAVA_IMAGE=eclipse-temurin:25.0.3_9-jre-noble
 
 # Keeps RocksDB only for the platform of the image. In a stage of its own, so that no layer has the whole jar.
 FROM ${JAVA_IMAGE} AS libraries

@@ -145,7 +145,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-pcollections</artifactId>
-      <version>2.21.4</version>
+      <version>2.23.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

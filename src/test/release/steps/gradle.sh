@@ -19,7 +19,7 @@ step_gradle() {
     run_projects gradle
 }
 
-# Debian's Gradle is too old for Java 17. That of conda-forge would come with a JDK, which is left out.
+# Debian's Gradle is too old for Java 25. That of conda-forge would come with a JDK, which is left out.
 find_gradle() {
     PATH=$PATH:$work/tools/bin
     command -v gradle >/dev/null || micromamba create -q -y --no-deps -p "$work/tools" -c conda-forge gradle=9.3.1 ||

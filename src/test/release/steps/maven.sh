@@ -18,7 +18,7 @@ pom() {
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId><artifactId>${1##*/}</artifactId><version>1</version>
   <properties>
-    <maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.source>25</maven.compiler.source><maven.compiler.target>25</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   $2
@@ -60,7 +60,7 @@ write_maven_projects() {
         "$(dependency io.balsa balsa-core; dependency org.jetbrains.kotlin kotlin-stdlib "<version>$kotlin</version>")" \
         "<build><plugins><plugin>
           <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-maven-plugin</artifactId><version>$kotlin</version>
-          <configuration><jvmTarget>17</jvmTarget><useDaemon>false</useDaemon></configuration>
+          <configuration><jvmTarget>25</jvmTarget><useDaemon>false</useDaemon></configuration>
           <executions><execution><goals><goal>compile</goal></goals></execution></executions>
         </plugin></plugins></build>"
 

@@ -1,7 +1,6 @@
 package io.balsa.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -98,11 +97,7 @@ final class Pkcs12 {
         } else if (password.isBlank()) {
             return passwordFile.unusable("is empty in its first line, which must be the password of " + file);
         }
-        String refusal = "does not open with the password in " + TlsFiles.PASSWORD_FILE;
-        return file.unusable(
-                US_ASCII.newEncoder().canEncode(password)
-                        ? refusal
-                        : refusal + "; Java 17 supports only ASCII passwords, so if it is right, " + conversion(file));
+        return file.unusable("does not open with the password in " + TlsFiles.PASSWORD_FILE);
     }
 
     private static boolean isComplete(byte[] bytes) {

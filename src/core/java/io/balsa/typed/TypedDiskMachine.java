@@ -55,12 +55,8 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
      */
     private static final KeyRange OF_EFFECTS = KeyRange.withPrefix("\0balsa:\0".getBytes(StandardCharsets.US_ASCII));
 
-    /**
-     * The effects of all versions are those of the newest version's object. At the quota, the whole command is tried.
-     */
-    private final EffectState effects = new EffectState(
-            command -> callWithOwnStore(store -> tablesOf(store.version()).watchesSenderOf(command)),
-            (origin, command) -> false);
+    /** The effects of all versions are those of the newest version's object. */
+    private EffectState effects;
 
     /** No longer changes once there is a definition. */
     private final Map<String, Table<?, ?>> tables = new TreeMap<>();
@@ -172,28 +168,29 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
 
     @Override
     protected final byte[] apply(Origin origin, byte[] command, Store store) {
-        return effects.apply(bound(store), origin, command);
+        return effectState().apply(bound(store), origin, command);
     }
 
     @InternalApi
     @Override
     protected final boolean applyForQuota(Origin origin, byte[] command, Store store) {
-        return effects.tryCommand(bound(store), origin, command);
+        return effectState().tryCommand(bound(store), origin, command);
     }
 
     @Override
     protected final byte[] query(byte[] query, StoreView view) {
         StoreCall.hide(view, OF_EFFECTS);
-        return tablesOf(view.version()).query(view, query, () -> effectsIn(view), effects.ownKeys());
+        return tablesOf(view.version())
+                .query(view, query, () -> effectsIn(view), effectState().ownKeys());
     }
 
     @Override
     protected final boolean isReady(byte[] query, StoreView view) {
         StoreCall.hide(view, OF_EFFECTS);
         return EffectRequest.decode(query)
-                .map(own -> effects.isReady(own, effectsIn(view)))
+                .map(own -> effectState().isReady(own, effectsIn(view)))
                 .orElseGet(() -> tablesOf(view.version())
-                        .conditionOf(query, effects.ownKeys())
+                        .conditionOf(query, effectState().ownKeys())
                         .test(view));
     }
 
@@ -210,41 +207,41 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         next.tables.values().forEach(table -> table.requireReadable(store));
         EffectTable<?> before = tablesOf(store.version() - 1).effects();
         EffectTable<?> now = tablesOf(store.version()).effects();
-        effects.migrateTimers(handlers.pairs(), timer -> now.migrateTimer(before, timer), now::hasNewHandlerFor);
+        effectState().migrateTimers(handlers.pairs(), timer -> now.migrateTimer(before, timer), now::hasNewHandlerFor);
     }
 
     @InternalApi
     @Override
     protected final void onOwnStoreRestored(Store store) {
-        effects.load(effectsIn(store));
+        effectState().load(effectsIn(store));
     }
 
     @Override
     public final void sessionEnded(Origin origin) {
-        if (effects.isHolder(origin.session())) {
-            step(handlers -> effects.sessionEnded(handlers, origin));
+        if (effectState().isHolder(origin.session())) {
+            step(handlers -> effectState().sessionEnded(handlers, origin));
         }
     }
 
     @Override
     public final boolean isHolder(long session) {
-        return effects.isHolder(session);
+        return effectState().isHolder(session);
     }
 
     @Override
     public final long nextExpiry() {
-        return effects.nextExpiry();
+        return effectState().nextExpiry();
     }
 
     @Override
     public final void expire(Origin origin) {
-        step(handlers -> effects.expire(handlers, origin));
+        step(handlers -> effectState().expire(handlers, origin));
     }
 
     @InternalApi
     @Override
     public final Optional<KeptEffects> keptEffects() {
-        return Optional.of(effects);
+        return Optional.of(effectState());
     }
 
     @InternalApi
@@ -257,20 +254,20 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     @InternalApi
     @Override
     public final void applyDateStamp(Origin origin, DateStamp stamp) {
-        step(handlers -> effects.stamp(handlers, origin, stamp));
+        step(handlers -> effectState().stamp(handlers, origin, stamp));
     }
 
     @InternalApi
     @Override
     public final Optional<EffectReport> reportOnEffects(Origin last) {
-        return Optional.of(callWithOwnStore(store -> effects.report(bound(store), last.time())));
+        return Optional.of(callWithOwnStore(store -> effectState().report(bound(store), last.time())));
     }
 
     @InternalApi
     @Override
     public final TypedInspection inspectForTestKit() {
         return new TypedInspection(
-                this, this::tablesOf, effects, () -> callWithOwnStore(store -> EffectText.of(effectsIn(store))));
+                this, this::tablesOf, effectState(), () -> callWithOwnStore(store -> EffectText.of(effectsIn(store))));
     }
 
     private void step(Consumer<BoundHandlers> step) {
@@ -284,10 +281,21 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
         return StoreCall.pairsOf(view).within(OF_EFFECTS.from());
     }
 
+    /** Creates the effects late, because they call this object back. At the quota, the whole command is tried. */
+    private EffectState effectState() {
+        if (effects == null) {
+            effects = new EffectState(
+                    command ->
+                            callWithOwnStore(store -> tablesOf(store.version()).watchesSenderOf(command)),
+                    (_, _) -> false);
+        }
+        return effects;
+    }
+
     /** Returns the handlers of the running version with a store, and hides the effects in that. */
     private BoundHandlers bound(Store store) {
         StoreCall.hide(store, OF_EFFECTS);
-        return new HandlerTables.Bound<>(tablesOf(store.version()), getClass(), effects) {
+        return new HandlerTables.Bound<>(tablesOf(store.version()), getClass(), effectState()) {
             @Override
             StoreView state() {
                 return store;

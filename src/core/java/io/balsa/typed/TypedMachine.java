@@ -61,10 +61,7 @@ public abstract class TypedMachine<S>
     private final StateReadBack readBack = new StateReadBack();
 
     /** The effects of all versions are those of the newest version's object. */
-    private final EffectState effects =
-            new EffectState(command -> running().tables().watchesSenderOf(command), this::wouldGrow);
-
-    private final Measurable measured = new MeasuredState(() -> running().unsized(this));
+    private EffectState effects;
 
     private PairTree pairs = new PairTree();
 
@@ -137,18 +134,20 @@ public abstract class TypedMachine<S>
     @Override
     public final Optional<Command<?>> decode(byte[] command) {
         Handlers<S> handlers = defined().handlers();
-        return requests().decode(command).or(() -> handlers.predecessor()
-                .flatMap(before -> before.machine().decode(command)));
+        return requests()
+                .decode(command)
+                .or(() -> handlers.predecessor()
+                        .flatMap(before -> before.machine().decode(command)));
     }
 
     @Override
     public final byte[] apply(Origin origin, byte[] command) {
-        return effects.apply(running().bound(this), origin, command);
+        return effectState().apply(running().bound(this), origin, command);
     }
 
     @Override
     public final byte[] query(byte[] query) {
-        return running().answer(query, pairs, effects.ownKeys());
+        return running().answer(query, pairs, effectState().ownKeys());
     }
 
     private byte[] answer(byte[] query, SortedPairs ofEffects, Optional<OwnKeys> own) {
@@ -161,11 +160,13 @@ public abstract class TypedMachine<S>
     public BooleanSupplier readyFor(byte[] query) {
         Optional<EffectRequest> own = EffectRequest.decode(query);
         if (own.isPresent()) {
-            return () -> effects.isReady(own.get(), pairs);
+            return () -> effectState().isReady(own.get(), pairs);
         }
         IdentityHashMap<TypedMachine<?>, BooleanSupplier> ofVersions = new IdentityHashMap<>(1);
         return () -> ofVersions
-                .computeIfAbsent(running(), version -> version.conditionOf(query, effects.ownKeys()))
+                .computeIfAbsent(
+                        running(),
+                        version -> version.conditionOf(query, effectState().ownKeys()))
                 .getAsBoolean();
     }
 
@@ -182,7 +183,7 @@ public abstract class TypedMachine<S>
 
     @Override
     public final long usedBytes() {
-        return running().stateBytes() + effects.bytes();
+        return running().stateBytes() + effectState().bytes();
     }
 
     private long stateBytes() {
@@ -193,23 +194,20 @@ public abstract class TypedMachine<S>
         return definition.handlers().size().isGiven()
                 ? Optional.empty()
                 : Optional.of(new MeasuredState.Unsized<>(
-                        state,
-                        definition.states(),
-                        requests(),
-                        (origin, command) -> stateAfter(newest, origin, command)));
+                        state, definition.states(), requests(), (from, bytes) -> stateAfter(newest, from, bytes)));
     }
 
     @InternalApi
     @Override
     public final Optional<Measurable> measurable() {
-        return Optional.of(measured);
+        return Optional.of(new MeasuredState(() -> running().unsized(this)));
     }
 
     @Override
     public final boolean mayGrow(long session, byte[] command) {
         Handlers<?> handlers = running().definition.handlers();
         return handlers.requests()
-                .decode(command, effects.nameLookup())
+                .decode(command, effectState().nameLookup())
                 .filter(handlers.size().mayGrow())
                 .isPresent();
     }
@@ -243,7 +241,7 @@ public abstract class TypedMachine<S>
         HeapEffects restored = HeapEffects.read(in);
         restoreState(version, restored.state());
         pairs = restored.pairs();
-        effects.load(pairs);
+        effectState().load(pairs);
     }
 
     private void restoreState(int version, InputStream in) throws IOException {
@@ -309,7 +307,7 @@ public abstract class TypedMachine<S>
     @InternalApi
     @Override
     public final Optional<KeptEffects> keptEffects() {
-        return Optional.of(effects);
+        return Optional.of(effectState());
     }
 
     @InternalApi
@@ -322,19 +320,19 @@ public abstract class TypedMachine<S>
     @InternalApi
     @Override
     public final void applyDateStamp(Origin origin, DateStamp stamp) {
-        effects.stamp(running().bound(this), origin, stamp);
+        effectState().stamp(running().bound(this), origin, stamp);
     }
 
     @InternalApi
     @Override
     public final Optional<EffectReport> reportOnEffects(Origin last) {
-        return Optional.of(effects.report(running().bound(this), last.time()));
+        return Optional.of(effectState().report(running().bound(this), last.time()));
     }
 
     @InternalApi
     @Override
     public final TypedInspection inspectForTestKit() {
-        return new TypedInspection(this, this::tablesOf, effects, () -> EffectText.of(pairs));
+        return new TypedInspection(this, this::tablesOf, effectState(), () -> EffectText.of(pairs));
     }
 
     private HandlerTables<?> tablesOf(int version) {
@@ -346,7 +344,7 @@ public abstract class TypedMachine<S>
         EffectTable<?> before = running().tables().effects();
         upgradeState(version);
         EffectTable<?> now = running().tables().effects();
-        effects.migrateTimers(pairs, timer -> now.migrateTimer(before, timer), now::hasNewHandlerFor);
+        effectState().migrateTimers(pairs, timer -> now.migrateTimer(before, timer), now::hasNewHandlerFor);
     }
 
     private void upgradeState(int version) {
@@ -370,29 +368,29 @@ public abstract class TypedMachine<S>
 
     @Override
     public final void sessionEnded(Origin origin) {
-        if (effects.isHolder(origin.session())) {
-            effects.sessionEnded(running().bound(this), origin);
+        if (effectState().isHolder(origin.session())) {
+            effectState().sessionEnded(running().bound(this), origin);
         }
     }
 
     @Override
     public final boolean isHolder(long session) {
-        return effects.isHolder(session);
+        return effectState().isHolder(session);
     }
 
     @Override
     public final long nextExpiry() {
-        return effects.nextExpiry();
+        return effectState().nextExpiry();
     }
 
     @Override
     public final void expire(Origin origin) {
-        effects.expire(running().bound(this), origin);
+        effectState().expire(running().bound(this), origin);
     }
 
     /** Returns the handlers of this object's version with its state, and with the effects of the newest version. */
     private BoundHandlers bound(TypedMachine<?> newest) {
-        return new HandlerTables.Bound<>(tables(), getClass(), newest.effects) {
+        return new HandlerTables.Bound<>(tables(), getClass(), newest.effectState()) {
             @Override
             S state() {
                 return state;
@@ -417,7 +415,7 @@ public abstract class TypedMachine<S>
         private Optional<S> persisted = Optional.empty();
 
         Trial(TypedMachine<?> newest) {
-            super(TypedMachine.this.tables(), TypedMachine.this.getClass(), newest.effects);
+            super(TypedMachine.this.tables(), TypedMachine.this.getClass(), newest.effectState());
             this.newest = newest;
         }
 
@@ -437,13 +435,18 @@ public abstract class TypedMachine<S>
         }
     }
 
-    private boolean wouldGrow(Origin origin, byte[] command) {
-        return effects.tryCommand(running().new Trial(this), origin, command);
+    private EffectState effectState() {
+        if (effects == null) { // created late, because it calls this object back
+            effects = new EffectState(
+                    command -> running().tables().watchesSenderOf(command),
+                    (origin, command) -> effects.tryCommand(running().new Trial(this), origin, command));
+        }
+        return effects;
     }
 
     private Optional<S> stateAfter(TypedMachine<?> newest, Origin origin, byte[] command) {
         Trial trial = new Trial(newest);
-        newest.effects.tryCommand(trial, origin, command);
+        newest.effectState().tryCommand(trial, origin, command);
         return trial.persisted;
     }
 

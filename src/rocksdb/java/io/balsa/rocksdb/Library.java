@@ -16,7 +16,7 @@ import org.rocksdb.util.Environment;
 /** The native library of this process. An application's other dependencies may have brought an older one. */
 final class Library {
     /** The version that Balsa is built and tested with. */
-    static final String VERSION = "11.8.1";
+    static final String VERSION = "11.14.0";
 
     /** Older ones take Balsa's tables for damaged, or lack calls that it makes. */
     private static final int OLDEST_MAJOR = 9;

@@ -317,8 +317,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     private CompletionStage<Map<String, Status>> survey() {
         if (scripted.hasSurveys()) {
-            return scripted.survey().thenApply(all -> all.stream()
-                    .collect(Collectors.toMap(status -> status.node().replace('n', 'a'), status -> status)));
+            var byAddress = Collectors.toMap((Status status) -> status.node().replace('n', 'a'), status -> status);
+            return scripted.survey().thenApply(all -> all.stream().collect(byAddress));
         }
         return failure != null ? answer(Map.of()) : answer(view().answers().byAddress());
     }

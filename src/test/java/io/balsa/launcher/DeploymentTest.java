@@ -86,7 +86,7 @@ final class DeploymentTest {
         String recipe = Files.readString(FOLDER.resolve("Dockerfile"));
 
         assertThat(recipe)
-                .containsPattern("(?m)^ARG JAVA_IMAGE=eclipse-temurin:17\\.[0-9.]+_\\d+-jre-[a-z]+$")
+                .containsPattern("(?m)^ARG JAVA_IMAGE=eclipse-temurin:25\\.[0-9.]+_\\d+-jre-[a-z]+$")
                 .doesNotContainPattern("(?m)^CMD ")
                 .containsPattern("(?m)^USER [1-9]\\d*:[1-9]\\d*$")
                 .contains("-o 10001 -g 10001 /data", "USER 10001:10001");

@@ -69,7 +69,7 @@ final class SleepingSchedulerTest {
 
         assertThat(end).succeedsWithin(LONG);
         assertThat(ManagementFactory.getThreadMXBean()
-                        .getThreadInfo(thread.getId())
+                        .getThreadInfo(thread.threadId())
                         .getWaitedCount())
                 .isLessThan(30);
     }

@@ -76,12 +76,12 @@ final class MonitoringPageTest {
 
     private static String rowOf(Kind kind, String source, List<Alert> alerts) {
         String name = kind.toString();
-        String comment = joined("((?: +/// .*\n)+) +" + kind.name() + "\\(", source);
-        assertThat(comment).as("the /// comment of " + kind.name()).isNotBlank();
+        String comment = joined("((?: +// .*\n)+) +" + kind.name() + "\\(", source);
+        assertThat(comment).as("the // comment of " + kind.name()).isNotBlank();
         return row(
                 Alarm.NAMES.contains(name) ? "**`" + name + "`**" : "`" + name + "`",
                 alerts.stream().filter(alert -> alert.finding().equals(name)).toList(),
-                joined("/// (.*)", comment));
+                joined("// (.*)", comment));
     }
 
     private static String row(String finding, List<Alert> alerts, String advice) {

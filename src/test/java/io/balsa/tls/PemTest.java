@@ -136,7 +136,7 @@ final class PemTest {
         "md5-mac.p12, password-of-tests, an algorithm that Java lacks",
         "camellia-key.p12, password-of-tests, a cipher that Java lacks",
         "plain-key.p12, password-of-tests, -keypbe NONE",
-        "ec.p12, grüße, only ASCII passwords"
+        "ec.p12, grüße, does not open with the password"
     })
     void aStoreThatJavaCannotReadIsNamedWithTheCause(String store, String password, String cause) throws IOException {
         useStore(store);

@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
 
 /**
  * Encodes the part of RFC 6455 that a tunnel sends; {@link TunnelReader} decodes it. The JDK's own client does not fit:
- * in Java 17 its threads cannot be ended, and it takes longer to start than a whole verb should.
+ * it takes longer to start than a whole verb should.
  */
 @InternalApi
 public final class WebSocket {

@@ -17,7 +17,7 @@ import scala.util.Properties;
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    private static final String NEEDED = "Balsa needs Java 17 or newer, " + PekkoVersions.RANGE
+    private static final String NEEDED = "Balsa needs Java 25 or newer, " + PekkoVersions.RANGE
             + " for one Scala (all artifacts end in _2.13, or with balsa-pekko_3 all in _3), and the Jackson of that"
             + " Pekko or a newer one";
 

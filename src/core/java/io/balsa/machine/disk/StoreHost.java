@@ -149,15 +149,17 @@ public final class StoreHost {
             throw new StorageException("cannot empty the store", e);
         }
         Set<Stored> attached = Collections.newSetFromMap(new IdentityHashMap<>());
-        machines.sections().forEach((name, machine) -> machine.stored().ifPresent(stored -> {
-            if (attached.add(stored)) {
-                spaces.add(new Space(store, name));
-                stored.attach(new MachineHost(spaces.get(spaces.size() - 1)));
-            } else if (isOnDisk(stored)) {
-                throw new IllegalArgumentException("the machine \"" + name
-                        + "\" has another name too, and its keys on disk are found by its name: give it only one");
-            }
-        }));
+        machines.sections()
+                .forEach((name, machine) -> machine.stored().ifPresent(stored -> {
+                    if (attached.add(stored)) {
+                        spaces.add(new Space(store, name));
+                        stored.attach(new MachineHost(spaces.get(spaces.size() - 1)));
+                    } else if (isOnDisk(stored)) {
+                        throw new IllegalArgumentException(
+                                "the machine \"" + name + "\" has another name too, and its keys on disk are"
+                                        + " found by its name: give it only one");
+                    }
+                }));
     }
 
     /** Begins to check the files and the room of the disk, if there is state on it. */

@@ -77,8 +77,7 @@ public final class CallerContext {
      */
     private static void restoreVariables(Map<String, String> environment) {
         String encoded = Objects.requireNonNullElse(environment.remove(VARIABLES), "");
-        Charset ofVariables = Runtime.version().feature() == 17 ? Charset.defaultCharset() : ARGUMENTS;
-        String text = new String(Base64.getMimeDecoder().decode(encoded), ofVariables);
+        String text = new String(Base64.getMimeDecoder().decode(encoded), ARGUMENTS);
         // The script cuts a text that is too long, and so may have cut its last variable.
         Stream.of(text.substring(0, text.lastIndexOf('\0') + 1).split("\0"))
                 .map(variable -> variable.split("=", 2))
@@ -131,10 +130,9 @@ public final class CallerContext {
         return script.toString();
     }
 
-    /** Java 17 encodes the arguments of a program in one character set, and later versions in another. */
+    /** Returns whether Java would pass the word to a program as these bytes. */
     private static boolean isText(String word, byte[] bytes) {
-        return Arrays.equals(bytes, word.getBytes(ARGUMENTS))
-                && Arrays.equals(bytes, word.getBytes(Charset.defaultCharset()));
+        return Arrays.equals(bytes, word.getBytes(ARGUMENTS));
     }
 
     private static String quoted(byte[] bytes) {

@@ -28,116 +28,116 @@ public record Finding(
      * {@code MonitoringPageTest} writes the table of {@code monitoring.md} from these comments.
      */
     public enum Kind {
-        /// Nodes of [two histories](backup.md#two-histories) have met, and may give different answers or grant the same
-        /// locks. Choose one, and delete nothing before that.
+        // Nodes of [two histories](backup.md#two-histories) have met, and may give different answers or grant the same
+        // locks. Choose one, and delete nothing before that.
         OTHER_HISTORY(Scope.GROUP),
-        /// The node has started on [an empty folder](backup.md#an-empty-folder), and answers nothing. Check its volume.
+        // The node has started on [an empty folder](backup.md#an-empty-folder), and answers nothing. Check its volume.
         EMPTY_FOLDER(Scope.GROUP),
-        /// Files of a running node have disappeared.
-        /// [Save a backup before you stop it](monitoring.md#a-lost-data-folder).
+        // Files of a running node have disappeared.
+        // [Save a backup before you stop it](monitoring.md#a-lost-data-folder).
         FOLDER_LOST(Scope.GROUP),
-        /// Too few voters answer, or the leader reaches too few. Start the nodes or [pods](kubernetes.md#alerts), and
-        /// check the network. [Recover](backup.md#the-loss-of-a-majority) only if they are permanently lost; shards
-        /// need [other steps](shards-recovery.md).
+        // Too few voters answer, or the leader reaches too few. Start the nodes or [pods](kubernetes.md#alerts), and
+        // check the network. [Recover](backup.md#the-loss-of-a-majority) only if they are permanently lost; shards
+        // need [other steps](shards-recovery.md).
         NO_QUORUM(Scope.GROUP),
-        /// The cluster or a shard commits nothing. If a majority is up, wait a few seconds and ask again.
+        // The cluster or a shard commits nothing. If a majority is up, wait a few seconds and ask again.
         NO_LEADER(Scope.GROUP),
-        /// The state machine fails on a command. [Fix the code, or skip the command](monitoring.md#a-poison-command).
+        // The state machine fails on a command. [Fix the code, or skip the command](monitoring.md#a-poison-command).
         POISON_COMMAND(Scope.GROUP),
-        /// The node answers no reads, because its state [differs](monitoring.md#replicas-differ) or is
-        /// [damaged](monitoring.md#a-damaged-file).
+        // The node answers no reads, because its state [differs](monitoring.md#replicas-differ) or is
+        // [damaged](monitoring.md#a-damaged-file).
         REPLICA_SUSPENDED(Scope.GROUP),
-        /// Nodes may give different answers. [Refill the wrong one, and find the cause](monitoring.md#replicas-differ).
+        // Nodes may give different answers. [Refill the wrong one, and find the cause](monitoring.md#replicas-differ).
         REPLICAS_DIFFER(Scope.GROUP),
-        /// Only some members have a state machine, so its requests wait. Start all with
-        /// [the same ones](deploy.md#your-own-state-machine). A difference only in records or in shards is just a
-        /// warning.
+        // Only some members have a state machine, so its requests wait. Start all with
+        // [the same ones](deploy.md#your-own-state-machine). A difference only in records or in shards is just a
+        // warning.
         MACHINES_DIFFER(Scope.GROUP),
-        /// Writes that add data are refused. [Delete data, or raise the quota](monitoring.md#the-state-is-full). If the
-        /// room is kept for groups out of reach, [reconnect the missing nodes](shards-operations.md#the-quota).
+        // Writes that add data are refused. [Delete data, or raise the quota](monitoring.md#the-state-is-full). If the
+        // room is kept for groups out of reach, [reconnect the missing nodes](shards-operations.md#the-quota).
         QUOTA_EXCEEDED(Scope.GROUP),
-        /// No further session gets a lock or owns a key.
-        /// [Close leaked sessions](monitoring.md#a-client-holds-too-many-sessions).
+        // No further session gets a lock or owns a key.
+        // [Close leaked sessions](monitoring.md#a-client-holds-too-many-sessions).
         SESSIONS_FULL(Scope.GROUP),
-        /// New connections fail, so the next pause may stop all writes.
-        /// [Replace the certificate](security.md#certificate-expiry) now.
+        // New connections fail, so the next pause may stop all writes.
+        // [Replace the certificate](security.md#certificate-expiry) now.
         CERTIFICATE_EXPIRED(Scope.NODE),
-        /// A shard has too few replicas, or a later version raises an alarm that this client does not know. Follow the
-        /// advice in the finding.
+        // A shard has too few replicas, or a later version raises an alarm that this client does not know. Follow the
+        // advice in the finding.
         ALARM(Scope.GROUP),
-        /// A member may be unreachable, because it or a node's settings name another address than the recorded one.
-        /// [Complete the move](members.md#moving-to-other-addresses), or correct `raft.peers`.
+        // A member may be unreachable, because it or a node's settings name another address than the recorded one.
+        // [Complete the move](members.md#moving-to-other-addresses), or correct `raft.peers`.
         ADDRESS_DIFFERS(Scope.GROUP),
-        /// A member does not respond to the client or to Prometheus. Start it, or read its log.
+        // A member does not respond to the client or to Prometheus. Start it, or read its log.
         NODE_DOWN(Scope.NODE),
-        /// [Give the node more CPU](deploy.md#cores). Right after a start, the finding may clear by itself.
+        // [Give the node more CPU](deploy.md#cores). Right after a start, the finding may clear by itself.
         SHORT_OF_CPU(Scope.NODE),
-        /// A member is running, but is slow or paused. Read its log, and ask again with `--timeout 30s`.
+        // A member is running, but is slow or paused. Read its log, and ask again with `--timeout 30s`.
         NO_ANSWER(Scope.NODE),
-        /// Another node or cluster answers at a member's address. Correct `raft.peers`.
+        // Another node or cluster answers at a member's address. Correct `raft.peers`.
         WRONG_ENTRY(Scope.NODE),
-        /// A node refuses the messages of another. [Look up its reason](troubleshooting.md#refuses-messages-from).
+        // A node refuses the messages of another. [Look up its reason](troubleshooting.md#refuses-messages-from).
         REFUSED(Scope.GROUP),
-        /// A member answers the client, but other members do not hear from it. Check firewalls and addresses.
+        // A member answers the client, but other members do not hear from it. Check firewalls and addresses.
         CUT_OFF(Scope.NODE),
-        /// The disk has no room for the log. [Free some space](monitoring.md#low-disk-space).
+        // The disk has no room for the log. [Free some space](monitoring.md#low-disk-space).
         DISK_FULL(Scope.GROUP),
-        /// The disk has too little room for RocksDB. [Free some space](monitoring.md#low-disk-space).
+        // The disk has too little room for RocksDB. [Free some space](monitoring.md#low-disk-space).
         STORE_FULL(Scope.GROUP),
-        /// The leader applies nothing. Look at its state machine (`jstack`), and at the disks.
+        // The leader applies nothing. Look at its state machine (`jstack`), and at the disks.
         STALLED(Scope.GROUP),
-        /// [Renew the certificate](security.md#certificate-expiry) that the finding names.
+        // [Renew the certificate](security.md#certificate-expiry) that the finding names.
         CERTIFICATE_EXPIRING(Scope.NODE),
-        /// The old keys or tokens remain in effect. Correct the [changed file](security.md#rotation) before the node
-        /// restarts.
+        // The old keys or tokens remain in effect. Correct the [changed file](security.md#rotation) before the node
+        // restarts.
         RELOAD_REFUSED(Scope.NODE),
-        /// 80 % of the quota is used. [Delete data, or raise the quota](monitoring.md#the-state-is-full).
+        // 80 % of the quota is used. [Delete data, or raise the quota](monitoring.md#the-state-is-full).
         QUOTA_WARNING(Scope.GROUP),
-        /// A set is not placed, or was removed but is still declared; a [move](shards-operations.md#grow-and-shrink) is
-        /// stuck; or a shard has too few replicas, or two in one zone. Follow the advice in the finding.
+        // A set is not placed, or was removed but is still declared; a [move](shards-operations.md#grow-and-shrink) is
+        // stuck; or a shard has too few replicas, or two in one zone. Follow the advice in the finding.
         SHARD_PLACEMENT(Scope.CLUSTER),
-        /// [Dates](state-machines.md#dates) and their timers go wrong unless most clocks are right. Synchronize the
-        /// hosts' clocks.
+        // [Dates](state-machines.md#dates) and their timers go wrong unless most clocks are right. Synchronize the
+        // hosts' clocks.
         CLOCK_DIFFERS(Scope.GROUP),
-        /// A timer is a minute late: free the quota that unconfirmed events occupy. Or
-        /// [a skip](guarantees.md#poison-commands) has set it aside: fix its handler in a new version.
+        // A timer is a minute late: free the quota that unconfirmed events occupy. Or
+        // [a skip](guarantees.md#poison-commands) has set it aside: fix its handler in a new version.
         TIMERS_OVERDUE(Scope.GROUP),
-        /// Commands are answered at once instead of [waiting](state-machines.md#timers-sessions-and-waiting). Let fewer
-        /// clients wait, or make the replies smaller.
+        // Commands are answered at once instead of [waiting](state-machines.md#timers-sessions-and-waiting). Let fewer
+        // clients wait, or make the replies smaller.
         STASH_FULL(Scope.GROUP),
-        /// A [reader](events.md#read-them) is stuck on an event. Fix its handler, or skip the event with the command in
-        /// the finding.
+        // A [reader](events.md#read-them) is stuck on an event. Fix its handler, or skip the event with the command in
+        // the finding.
         READER_STUCK(Scope.GROUP),
-        /// Unconfirmed events span an hour (15 minutes for the alert), or take a tenth of the quota. Start their
-        /// reader, or [remove it](events.md#readers-that-have-gone). If it runs, let it
-        /// [ask only for events with results](events.md#exactly-once-into-a-database).
+        // Unconfirmed events span an hour (15 minutes for the alert), or take a tenth of the quota. Start their
+        // reader, or [remove it](events.md#readers-that-have-gone). If it runs, let it
+        // [ask only for events with results](events.md#exactly-once-into-a-database).
         READER_BEHIND(Scope.GROUP),
-        /// The node takes no snapshot, so its log grows.
-        /// [Replace the value](troubleshooting.md#would-not-come-back-from-a-snapshot) that would not survive
-        /// serialization.
+        // The node takes no snapshot, so its log grows.
+        // [Replace the value](troubleshooting.md#would-not-come-back-from-a-snapshot) that would not survive
+        // serialization.
         SNAPSHOT_REFUSED(Scope.GROUP),
-        /// Syncs (fsync) take more than 100 ms on average. Run `iostat -x 1`.
+        // Syncs (fsync) take more than 100 ms on average. Run `iostat -x 1`.
         SLOW_DISK(Scope.GROUP),
-        /// A node's log is far behind. Watch `bin/client.sh replication`.
+        // A node's log is far behind. Watch `bin/client.sh replication`.
         LAGGING(Scope.GROUP),
-        /// The state machine's `apply` is slow, or the node has just started.
+        // The state machine's `apply` is slow, or the node has just started.
         APPLY_LAG(Scope.GROUP),
-        /// RocksDB is far behind. Write less, or give it a faster disk or more `raft.store.memory`.
+        // RocksDB is far behind. Write less, or give it a faster disk or more `raft.store.memory`.
         COMPACTION_LAG(Scope.GROUP),
-        /// A member has no vote. Run `bin/client.sh member promote ID`.
+        // A member has no vote. Run `bin/client.sh member promote ID`.
         NOT_PROMOTED(Scope.CLUSTER),
-        /// [Add](members.md#adding-and-removing) this node, or stop it.
+        // [Add](members.md#adding-and-removing) this node, or stop it.
         NOT_A_MEMBER(Scope.CLUSTER),
-        /// A clock differs from the others. Use NTP, because [dates](state-machines.md#dates) and their timers follow
-        /// the clocks of the voters.
+        // A clock differs from the others. Use NTP, because [dates](state-machines.md#dates) and their timers follow
+        // the clocks of the voters.
         CLOCK_DRIFT(Scope.NODE),
-        /// Finish the upgrade of [Balsa](compatibility.md#upgrading-a-cluster) or of
-        /// [your state machine](state-machines.md#versions).
+        // Finish the upgrade of [Balsa](compatibility.md#upgrading-a-cluster) or of
+        // [your state machine](state-machines.md#versions).
         VERSION_MIX(Scope.GROUP),
-        /// Finish [moving the key-value store](deploy.md#moving-the-key-value-store).
+        // Finish [moving the key-value store](deploy.md#moving-the-key-value-store).
         STORE_MIX(Scope.GROUP),
-        /// The node keeps the folder of a shard that has moved away.
-        /// [Delete it](shards-recovery.md#a-folder-stays-after-a-move) if the shard has all your data.
+        // The node keeps the folder of a shard that has moved away.
+        // [Delete it](shards-recovery.md#a-folder-stays-after-a-move) if the shard has all your data.
         FOLDER_KEPT(Scope.NODE);
 
         private final Scope scope;

@@ -55,8 +55,10 @@ final class PageTest {
                     .filter(found -> !found.startsWith("#"))
                     .toList();
             assertThat(text.replace("http://www.w3.org/2000/svg", "")).as(name).doesNotContain("http://", "https://");
-            assertThat(references).as(name).allSatisfy(reference -> assertThat(DashboardRoutes.FILES)
-                    .contains(reference.replaceFirst("^(/page/|\\./)", "")));
+            assertThat(references)
+                    .as(name)
+                    .allSatisfy(reference ->
+                            assertThat(DashboardRoutes.FILES).contains(reference.replaceFirst("^(/page/|\\./)", "")));
         }
         assertThat(text("main.mjs")).contains("from './live.mjs'");
     }
@@ -95,8 +97,9 @@ final class PageTest {
                 .results()
                 .toList();
 
-        assertThat(named).isNotEmpty().allSatisfy(button -> assertThat(button.group(1))
-                .contains(button.group(2)));
+        assertThat(named)
+                .isNotEmpty()
+                .allSatisfy(button -> assertThat(button.group(1)).contains(button.group(2)));
     }
 
     /** Runs the page's own tests in Node.js. */
@@ -125,7 +128,7 @@ final class PageTest {
             if (System.getProperty("balsa.browser", "").equals("required")) {
                 throw missing;
             }
-            Assumptions.abort("NOT TESTED: there is no node on the path; install Node.js 20 or newer");
+            Assumptions.abort("NOT TESTED: there is no node on the path; install Node.js 26 or newer");
             throw missing;
         }
     }

@@ -20,7 +20,7 @@ final class ClassPathOrderIT {
     private static final List<String> BY_BYTES = List.of("Z.jar", "a b.jar", "a-c.JAR", "ab.jar", "balsa-core-1.jar");
     private static final String SHIM = """
             #!/bin/sh
-            [ "$1" != -fullversion ] || exec echo 'openjdk full version "17.0.1+1"'
+            [ "$1" != -fullversion ] || exec echo 'openjdk full version "25.0.1+1"'
             printf '%s\\n' "$@"
             """;
 

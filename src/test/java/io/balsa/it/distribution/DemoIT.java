@@ -45,7 +45,7 @@ final class DemoIT {
     void keepLeavesTheProcessesAndTheirFolder(@TempDir Path jdk) throws Exception {
         Path java = Files.writeString(Files.createDirectory(jdk.resolve("bin")).resolve("java"), """
                 #!/bin/sh
-                [ "$1" != -fullversion ] || exec echo 'openjdk full version "17.0.1"'
+                [ "$1" != -fullversion ] || exec echo 'openjdk full version "25.0.1"'
                 while [ "$1" != --folder ]; do shift; done
                 sleep 600 &
                 echo $! | tee "$2/node-1.pid"

@@ -127,10 +127,7 @@ final class NodeScriptIT {
 
         Shell.Result refused = Shell.run(Map.of("NODE_JAVA_OPTS", "-XX:+UseZGC"), SCRIPT.toString(), "--version");
         assertThat(refused.text()).isEqualTo(used.text());
-        assertThat(refused.err().lines())
-                .singleElement()
-                .asString()
-                .contains("cannot use", Runtime.version().feature() < 25 ? "node.jsa" : "node.aot");
+        assertThat(refused.err().lines()).singleElement().asString().contains("cannot use", "node.aot");
 
         Path home = install(Files.createDirectory(folder.resolve("updated")));
         Files.createFile(Files.createDirectory(home.resolve("lib/cds-1-2")).resolve("node.jsa"));

@@ -25,7 +25,7 @@ final class StartScriptsIT {
     private static final String SHIM = """
             #!/bin/sh
             case $* in
-                -fullversion) echo "openjdk full version \\"${RELEASE:-17.0.1+1}\\"" >&2 ;;
+                -fullversion) echo "openjdk full version \\"${RELEASE:-25.0.1+1}\\"" >&2 ;;
                 *-XshowSettings:system*) printf '    CPU Period: 100000us\\n    CPU Quota: %s\\n' "${QUOTA:--1}" >&2 ;;
                 *) printf '%s\\n' "$@" "LC_ALL=${LC_ALL:-}" ;;
             esac
@@ -119,7 +119,7 @@ final class StartScriptsIT {
         Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString());
 
         assertThat(arguments("node.sh")).anyMatch(word -> word.endsWith("node.jsa"));
-        assertThat(arguments("node.sh", "RELEASE=17.0.1+2")).noneMatch(word -> word.endsWith(".jsa"));
+        assertThat(arguments("node.sh", "RELEASE=25.0.1+2")).noneMatch(word -> word.endsWith(".jsa"));
         assertThat(arguments("node.sh", "BALSA_ARCHIVE=")).noneMatch(word -> word.endsWith(".jsa"));
         writeJar("new");
         assertThat(arguments("node.sh")).noneMatch(word -> word.endsWith(".jsa"));
@@ -170,7 +170,7 @@ final class StartScriptsIT {
         Shell.Result result = run(script, "RELEASE=1.8.0_402");
 
         assertThat(result.code()).isEqualTo(2);
-        assertThat(result.err()).contains("is not Java 17 or newer", "1.8.0_402");
+        assertThat(result.err()).contains("is not Java 25 or newer", "1.8.0_402");
     }
 
     @ParameterizedTest

@@ -42,7 +42,7 @@ final class HttpCostIT {
                 write(socket);
                 long[] own = Thread.getAllStackTraces().keySet().stream()
                         .filter(thread -> !others.contains(thread))
-                        .mapToLong(Thread::getId)
+                        .mapToLong(Thread::threadId)
                         .toArray();
                 long[] before = threads.getThreadAllocatedBytes(own);
                 long started = threads.getTotalStartedThreadCount();

@@ -50,17 +50,16 @@ final class EntriesAfterRestoreIT {
             Waiting.await("the stream has the entries", () -> seen.get() > 20);
 
             PekkoApplications.stop(node);
-            applications.start(
-                    0,
-                    ConfigFactory.parseMap(
-                            Map.of("raft.data-dir", folder.resolve("new").toString())));
+            String empty = folder.resolve("new").toString();
+            applications.start(0, ConfigFactory.parseMap(Map.of("raft.data-dir", empty)));
 
-            assertThat(List.of(stream, commands)).allSatisfy(each -> assertThat(each)
-                    .failsWithin(Waiting.LIMIT)
-                    .withThrowableThat()
-                    .havingCause()
-                    .isInstanceOf(LogGapException.class)
-                    .withMessageContaining("set up anew"));
+            assertThat(List.of(stream, commands))
+                    .allSatisfy(each -> assertThat(each)
+                            .failsWithin(Waiting.LIMIT)
+                            .withThrowableThat()
+                            .havingCause()
+                            .isInstanceOf(LogGapException.class)
+                            .withMessageContaining("set up anew"));
         }
     }
 }

@@ -111,7 +111,7 @@ final class BareCluster {
     private Cost.Sum sum() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return new Cost.Sum(
-                threads.getThreadAllocatedBytes(Thread.currentThread().getId()),
+                threads.getThreadAllocatedBytes(Thread.currentThread().threadId()),
                 environment.runtime().events(),
                 environment.runtime().actorTimers(),
                 environment.network().traffic().sent,
@@ -171,8 +171,9 @@ final class BareCluster {
         SimRoute route = new SimRoute(sender, receiver);
         return message -> environment
                 .network()
-                .send(from, new Transmission(route, message, true), arrived -> servers.get(receiver)
-                        .ref
-                        .tell((RaftMessage) arrived));
+                .send(
+                        from,
+                        new Transmission(route, message, true),
+                        arrived -> servers.get(receiver).ref.tell((RaftMessage) arrived));
     }
 }
