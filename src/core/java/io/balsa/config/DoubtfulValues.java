@@ -79,7 +79,10 @@ final class DoubtfulValues {
         boolean asksOverHttps = HttpClientSettings.addresses(configReader.config()).stream()
                 .anyMatch(address -> address.toLowerCase(Locale.ROOT).startsWith("https:"));
         if (!PekkoSettings.isTls(configReader.config()) && !http.access().tls() && !asksOverHttps) {
-            warnOfSection("raft.tls.", "raft.tls.enabled and raft.http.tls are off: nothing is encrypted");
+            warnOfSection(
+                    "raft.tls.",
+                    "raft.tls.enabled and raft.http.tls are off, and raft.tls.secret-file is not set:"
+                            + " nothing is encrypted");
         }
         if (settings.tracing().file().isEmpty()) {
             warnOfSection("raft.trace.", "raft.trace.file is not set");
