@@ -53,7 +53,10 @@ final class BeansTest {
                     .hasBean("balsaHealthIndicator");
             assertThat(context.getBean(Coordination.class).counter("orders").increment())
                     .isEqualTo(1);
-            assertThat(output).contains("single node for development");
+            assertThat(output)
+                    .contains("single node for development")
+                    .containsPattern("--secret-file \\S+tools.secret");
+            assertThat(output).contains("TLS with the certificate of");
         });
     }
 
