@@ -92,6 +92,7 @@ public final class MachineActor {
      * Calls {@link TypedClient#await}.
      *
      * @param maxWait how long to wait; after that, the query is answered even if its condition does not hold
+     * @param <R> the type of the answer
      */
     public record Await<R>(Query<R> query, Duration maxWait, ActorRef<StatusReply<R>> replyTo) implements Request {
         public Await {
