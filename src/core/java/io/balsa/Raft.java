@@ -286,7 +286,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
             connection().runtime().closeShards();
         }
         if (node.close(ended)) {
-            Future<?> unused = connection.thenAccept(Connection::close);
+            Future<?> _ = connection.thenAccept(Connection::close);
         }
     }
 
@@ -298,7 +298,7 @@ public final class Raft implements BalsaClient, AutoCloseable {
 
     private void onEnded() {
         view.stopped();
-        Future<?> unused = connection.thenAccept(open -> open.runtime().endRequests());
+        Future<?> _ = connection.thenAccept(open -> open.runtime().endRequests());
     }
 
     private void awaitRecovery() {

@@ -47,7 +47,7 @@ final class ShutdownHook {
     }
 
     private void handOver() {
-        Future<?> unused = TimerThread.pause(LONGEST_WAIT_FOR_STOP)
+        Future<?> _ = TimerThread.pause(LONGEST_WAIT_FOR_STOP)
                 .thenCompose(over -> closeWhenAwaited)
                 .thenAcceptAsync(Runnable::run, OwnThreads.CALLBACKS);
         Waits.uninterruptibly(

@@ -201,7 +201,7 @@ final class CallbackThread {
     /** Runs an action on this thread, after the callbacks of the answers so far. */
     void execute(Runnable action) {
         Answer<Void> due = new Answer<>();
-        Future<?> unused = due.future.thenRun(action);
+        Future<?> _ = due.future.thenRun(action);
         add(due);
     }
 

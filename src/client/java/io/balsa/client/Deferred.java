@@ -40,7 +40,7 @@ public final class Deferred<T> {
                 CompletionStage<R> sent = request.apply(value);
                 sent.handle((reply, failure) ->
                         failure == null ? result.complete(reply) : result.completeExceptionally(failure));
-                Future<?> unused = result.whenComplete(
+                Future<?> _ = result.whenComplete(
                         (reply, failure) -> sent.toCompletableFuture().cancel(false));
             } catch (RuntimeException refused) {
                 result.completeExceptionally(refused);

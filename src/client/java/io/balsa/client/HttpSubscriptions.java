@@ -111,7 +111,7 @@ final class HttpSubscriptions {
         state.generation = OptionalLong.of(deliver.generation());
         Delivered nothing = new Delivered(Entries.EMPTY, deliver.commitIndex(), deliver.generation());
         if (!state.generation.equals(before)) {
-            CompletionStage<?> unused = state.wish.consumer().apply(nothing);
+            CompletionStage<?> _ = state.wish.consumer().apply(nothing);
         }
         if (before.isPresent() && !before.equals(state.generation)) {
             end(state, Subscriber.otherGeneration(nothing, state.next));

@@ -171,7 +171,7 @@ final class HttpTransport implements Transport {
 
     private void wakeTimer() {
         if (!woken.getAndSet(true)) {
-            Future<?> unused = environment.after(Duration.ZERO, () -> work(() -> woken.set(false)));
+            Future<?> _ = environment.after(Duration.ZERO, () -> work(() -> woken.set(false)));
         }
     }
 
@@ -297,7 +297,7 @@ final class HttpTransport implements Transport {
      */
     private void endAll() {
         timer.cancel(false);
-        CompletionStage<Void> unused = tunnel.close();
+        CompletionStage<Void> _ = tunnel.close();
         String reason = requestQueue.closedReason();
         requestQueue.closeInto(dispatcher.sendQueue());
         dispatcher.close(reason);

@@ -41,7 +41,7 @@ final class HttpWatches {
     boolean share(byte[] query, Consumer<? super Outcome<Applied>> answer) {
         CompletableFuture<Outcome<Applied>> outcome = open.get(ByteBuffer.wrap(query));
         if (outcome != null) {
-            Future<?> unused = outcome.thenAccept(answer);
+            Future<?> _ = outcome.thenAccept(answer);
         }
         return outcome != null;
     }

@@ -381,6 +381,6 @@ public final class KeptSession implements AutoCloseable {
 
     /** Runs an action later, unless the session has ended. */
     void after(long millis, Runnable action) {
-        Future<?> unused = timers.after(Duration.ofMillis(millis), action);
+        Future<?> _ = timers.after(Duration.ofMillis(millis), action);
     }
 }

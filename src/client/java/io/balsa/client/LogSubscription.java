@@ -177,7 +177,7 @@ public final class LogSubscription implements AutoCloseable {
             offered = entries;
             waiting = stage;
         }
-        boolean unused = why == null ? waiting.complete(entries) : waiting.completeExceptionally(why);
+        boolean _ = why == null ? waiting.complete(entries) : waiting.completeExceptionally(why);
     }
 
     private List<LogEntry> select(Entries entries) {

@@ -85,7 +85,7 @@ final class Outages {
     void report(long now, Supplier<String> reason) {
         if (removal.isEmpty()) {
             warnIfDue(now, reason);
-            Future<?> unused = removalCheck.request(false);
+            Future<?> _ = removalCheck.request(false);
         }
     }
 

@@ -61,7 +61,7 @@ final class ShardRenewal {
             onRequest.run();
             Members renewal = new Members(Map.of(), List.of(), List.of(), List.of(), silent, false);
             // The answer comes only after the catch-up; the next survey shows sooner that it has worked.
-            CompletionStage<?> unused = shard.nodes().changeMembers(answers.leaderAddress(), renewal);
+            CompletionStage<?> _ = shard.nodes().changeMembers(answers.leaderAddress(), renewal);
         }
     }
 }

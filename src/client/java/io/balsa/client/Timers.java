@@ -84,7 +84,7 @@ public final class Timers {
     /** Runs an action after a time, unless a future completes or these timers end before. */
     public void unlessDone(CompletableFuture<?> future, Duration time, Runnable action) {
         CompletableFuture<?> timer = after(time, action);
-        Future<?> unused = future.whenComplete((value, failure) -> timer.complete(null));
+        Future<?> _ = future.whenComplete((value, failure) -> timer.complete(null));
     }
 
     /** Runs an action after a time, or at the end if that is earlier. */
@@ -144,7 +144,7 @@ public final class Timers {
         }
         boolean isLast = lifetime.isClosed();
         long askedAt = nanos();
-        Future<?> unused = CompletableFuture.completedFuture(request)
+        Future<?> _ = CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
                 .handle((value, failure) -> {
                     if (!isLast && again.test(new Attempt<>(value, Waits.causeOf(failure), askedAt))) {
@@ -167,7 +167,7 @@ public final class Timers {
             }
         };
         lifetime.addListener(listener);
-        Future<?> unused = future.whenComplete((value, failure) -> lifetime.removeListener(listener));
+        Future<?> _ = future.whenComplete((value, failure) -> lifetime.removeListener(listener));
     }
 
     /** Fails a future with an {@link UnavailableException} at the end, unless it completes before. Returns it. */
@@ -190,7 +190,7 @@ public final class Timers {
         atEnd(future, onEnd);
         if (!future.isDone()) {
             Future<?> timer = environment.after(time, () -> executor.execute(action));
-            Future<?> unused = future.whenComplete((value, failure) -> timer.cancel(false));
+            Future<?> _ = future.whenComplete((value, failure) -> timer.cancel(false));
         }
     }
 

@@ -31,10 +31,6 @@ public final class JarVersions {
 
     private static final String CHECK = "io/balsa/config/JarVersions.class";
 
-    private static final String MIXED = "the class path has two versions of Balsa: %s, and %s. Give all artifacts of"
-            + " io.balsa one version, for example by importing io.balsa:balsa-bom; mvn dependency:tree shows which"
-            + " library brings the other one";
-
     private static volatile boolean checked;
 
     /** A jar or folder with the client's classes. A folder has no version, nor has the single jar of a program. */
@@ -85,7 +81,7 @@ public final class JarVersions {
         for (Copy copy : copies) {
             Optional<Copy> other = copies.stream().filter(copy::differsFrom).findFirst();
             if (other.isPresent()) {
-                throw new IllegalStateException(MIXED.formatted(copy, other.get()));
+                throw new IllegalStateException(mixed(copy, other.get()));
             }
         }
     }
@@ -133,5 +129,12 @@ public final class JarVersions {
         } catch (IOException unreadable) {
             throw new UncheckedIOException("cannot read " + manifest, unreadable);
         }
+    }
+
+    private static String mixed(Object one, Object other) {
+        return "the class path has two versions of Balsa: " + one + ", and " + other
+                + ". Give all artifacts of io.balsa"
+                + " one version, for example by importing io.balsa:balsa-bom; mvn dependency:tree shows which library"
+                + " brings the other one";
     }
 }

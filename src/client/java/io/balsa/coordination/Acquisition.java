@@ -99,7 +99,7 @@ final class Acquisition {
             timers.unlessDone(result, wait, this::endIfTaken);
         }
         timers.unlessDone(result, limit, this::giveUp);
-        Future<?> unused = result.whenComplete((held, failure) -> cleanUp(failure == null ? held : Optional.empty()));
+        Future<?> _ = result.whenComplete((held, failure) -> cleanUp(failure == null ? held : Optional.empty()));
         openSession();
         timers.atEnd(result, this::fail);
         return new Operation.Begun<>(result, this::revoke);
@@ -126,7 +126,7 @@ final class Acquisition {
 
     private void revoke() {
         fail("the program no longer waits");
-        Future<?> unused = result.thenAccept(held -> held.ifPresent(Held::release));
+        Future<?> _ = result.thenAccept(held -> held.ifPresent(Held::release));
     }
 
     private void cleanUp(Optional<Held> granted) {
@@ -161,7 +161,7 @@ final class Acquisition {
     }
 
     private void openSession() {
-        Future<?> unused = context.sessionFor(KeyClient.bytes(wanted.name())).whenComplete((session, failure) -> {
+        Future<?> _ = context.sessionFor(KeyClient.bytes(wanted.name())).whenComplete((session, failure) -> {
             if (failure == null) {
                 join(session);
             } else {
@@ -233,7 +233,7 @@ final class Acquisition {
          */
         void end(boolean granted) {
             if (over.compareAndSet(false, true)) {
-                Future<?> unused = claimed.thenAccept(exists -> {
+                Future<?> _ = claimed.thenAccept(exists -> {
                     claim.session().removeListener(onLoss);
                     if (exists && !granted) {
                         claim.release();

@@ -76,7 +76,7 @@ public final class Candidacy implements AutoCloseable {
 
     /** Asynchronous version of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
-        CompletionStage<?> unused = leave();
+        CompletionStage<?> _ = leave();
         return context.stageForProgram(context.timers().completeAfter(ended.copy(), null, CLOSE_TIMEOUT));
     }
 
@@ -167,7 +167,7 @@ public final class Candidacy implements AutoCloseable {
         if (Operation.isFinal(failure)) {
             LOG.error("the candidacy in the election {} has ended: {}", wanted.name(), failure.getMessage());
             failed.complete(failure);
-            CompletionStage<?> unused = leave();
+            CompletionStage<?> _ = leave();
         } else {
             LOG.error("the election {} has failed, and is tried again", wanted.name(), failure);
         }

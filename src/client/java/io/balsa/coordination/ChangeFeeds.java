@@ -152,7 +152,7 @@ public final class ChangeFeeds {
     }
 
     private void ask(ChangeFeed feed) {
-        CompletionStage<?> unused = CompletableFuture.completedFuture(feed.query())
+        CompletionStage<?> _ = CompletableFuture.completedFuture(feed.query())
                 .thenCompose(query -> shard.await(query, WAIT))
                 .whenComplete((answer, failure) -> onAnswer(feed, Optional.ofNullable(answer)));
     }

@@ -208,7 +208,7 @@ public final class Coordination implements AutoCloseable {
         if (closing.compareAndSet(false, true)) {
             Timers own = new Timers(context.environment()); // listeners have their time even if the client is closed
             context.environment().callbacks().execute(() -> {
-                Future<?> unused =
+                Future<?> _ =
                         end((stage, limit) -> own.completeAfter(stage.handle((done, failure) -> true), false, limit));
             });
         }

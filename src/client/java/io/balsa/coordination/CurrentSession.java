@@ -139,7 +139,7 @@ final class CurrentSession {
         List<KeptSession> alive = new ArrayList<>();
         for (CompletableFuture<KeptSession> opening : last) {
             if (!opening.isDone()) {
-                Future<?> unused = opening.thenAccept(KeptSession::closeWithoutWaiting);
+                Future<?> _ = opening.thenAccept(KeptSession::closeWithoutWaiting);
             } else if (!opening.isCompletedExceptionally() && opening.join().abandon(reason)) {
                 alive.add(opening.join());
             }

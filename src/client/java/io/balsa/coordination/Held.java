@@ -57,7 +57,7 @@ public final class Held implements AutoCloseable {
      */
     public Held onLost(Consumer<String> listener) {
         Objects.requireNonNull(listener, "listener");
-        Future<?> unused = ended.thenAccept(reason -> context.listeners().start("onLost of " + this, () -> {
+        Future<?> _ = ended.thenAccept(reason -> context.listeners().start("onLost of " + this, () -> {
             if (!released.get()) {
                 listener.accept(reason);
             }

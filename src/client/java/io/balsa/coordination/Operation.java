@@ -73,7 +73,7 @@ final class Operation<T> {
             begun.complete(begin.get());
             return begun.join().result();
         });
-        Future<?> unused = begun.thenAccept(own -> stage.whenComplete((value, failure) -> {
+        Future<?> _ = begun.thenAccept(own -> stage.whenComplete((value, failure) -> {
             if (failure != null || !isResult(own.result().toCompletableFuture(), value)) {
                 own.revoke().run();
             }

@@ -222,7 +222,7 @@ public final class ReaderInstance<E> {
         CompletableFuture<Bookmarks> fetch = CompletableFuture.completedFuture(closed)
                 .thenCompose(isClosed -> isClosed ? CompletableFuture.completedFuture(NOTHING) : start.get());
         timers.unlessDone(fetch, SLOW, () -> fetch.completeExceptionally(new TimeoutException("it has not answered")));
-        Future<?> unused = fetch.whenComplete((stored, failure) -> {
+        Future<?> _ = fetch.whenComplete((stored, failure) -> {
             if (failure != null) {
                 failures.warn("cannot read its bookmark, so its events are kept", String.valueOf(failure));
             }
@@ -442,7 +442,7 @@ public final class ReaderInstance<E> {
 
     /** Does {@link #close} for a program that has failed or is terminated, and gives it a moment to confirm. */
     public CompletionStage<?> closeAbruptly() {
-        Future<?> unused = drainWithin(ABRUPT_DRAIN);
+        Future<?> _ = drainWithin(ABRUPT_DRAIN);
         return closeWhenDrained();
     }
 
@@ -461,7 +461,7 @@ public final class ReaderInstance<E> {
         checks.cancel();
         Optional.ofNullable(events).ifPresent(EventSubscription::close);
         checkDrained();
-        Future<?> unused = drainWithin(SLOW)
+        Future<?> _ = drainWithin(SLOW)
                 .thenCompose(over -> lastConfirmation)
                 .thenCompose(ended -> election.leave())
                 .whenComplete((done, expiresLater) -> left.complete(null));

@@ -73,7 +73,7 @@ public final class Registration implements AutoCloseable {
                 session.completeExceptionally(new IllegalStateException("the registration is closed"));
                 return;
             }
-            Future<?> unused = keys.context().sessionFor(key).whenComplete((opened, failure) -> {
+            Future<?> _ = keys.context().sessionFor(key).whenComplete((opened, failure) -> {
                 if (failure == null) {
                     session.complete(opened);
                 } else {
@@ -260,7 +260,7 @@ public final class Registration implements AutoCloseable {
     private void storeAgain() {
         Round next = new Round(Optional.empty());
         if (enter(next)) {
-            Future<?> unused = next.stored.exceptionally(failure -> {
+            Future<?> _ = next.stored.exceptionally(failure -> {
                 retry(next, Operation.unchecked(failure));
                 return null;
             });
@@ -285,7 +285,7 @@ public final class Registration implements AutoCloseable {
         boolean refused = failure instanceof RefusedException;
         if (Operation.isFinal(failure)) {
             LOG.error("the registration of {} has ended", KeyClient.text(key), failure);
-            CompletionStage<?> unused = stop();
+            CompletionStage<?> _ = stop();
         } else if (refused) {
             LOG.warn("{} cannot be registered again: {}", KeyClient.text(key), failure.getMessage());
         }
@@ -307,7 +307,7 @@ public final class Registration implements AutoCloseable {
      * overtake it.
      */
     private CompletionStage<?> remove() {
-        CompletionStage<?> unused = stop();
+        CompletionStage<?> _ = stop();
         Round last;
         synchronized (lock) {
             last = round;

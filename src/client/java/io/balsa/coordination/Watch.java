@@ -142,7 +142,7 @@ public final class Watch implements AutoCloseable {
         if (stopped.completeExceptionally(cause)) {
             LOG.error("the watch of {} has ended", range.key(), cause);
         }
-        CompletionStage<?> unused = end();
+        CompletionStage<?> _ = end();
     }
 
     /** Returns no group if the shards cannot be found yet. */
@@ -166,7 +166,7 @@ public final class Watch implements AutoCloseable {
                                 .map(group -> new GroupWatch(this, keys, group, range))))
                 .thenApply(all -> {
                     groupsWithoutValues.set(all.count());
-                    Future<?> unused =
+                    Future<?> _ =
                             stopped.whenComplete((done, failure) -> all.all().forEach(GroupWatch::stopWaiting));
                     return all;
                 });
@@ -200,7 +200,7 @@ public final class Watch implements AutoCloseable {
         try {
             present.forEach(first -> first.answer().ifPresent(first.group()::deliver));
         } catch (RuntimeException failure) {
-            CompletionStage<?> unused = end();
+            CompletionStage<?> _ = end();
             throw failure;
         }
         present.forEach(first -> first.group().next());
@@ -237,7 +237,7 @@ public final class Watch implements AutoCloseable {
             if (!client.isClosedInOrder()) {
                 stopped.completeExceptionally(new UnavailableException(client.closedReason()));
             }
-            CompletionStage<?> unused = end();
+            CompletionStage<?> _ = end();
         }
         return closed;
     }

@@ -49,7 +49,7 @@ public final class TimerThread {
     /** Runs an action after a time, unless a future completes before. */
     public static void unlessDone(CompletableFuture<?> future, Duration time, Runnable action) {
         Future<?> timer = after(time, action);
-        Future<?> unused = future.whenComplete((value, failure) -> timer.cancel(false));
+        Future<?> _ = future.whenComplete((value, failure) -> timer.cancel(false));
     }
 
     /** Waits until the action that runs now has returned. */

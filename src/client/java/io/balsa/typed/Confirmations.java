@@ -66,7 +66,7 @@ final class Confirmations {
                 } else {
                     sendNext();
                 }
-                boolean unused = failure == null ? stage.complete(null) : stage.completeExceptionally(failure);
+                boolean _ = failure == null ? stage.complete(null) : stage.completeExceptionally(failure);
             });
         }
     }

@@ -88,7 +88,7 @@ public final class EncodedClient {
     private CompletionStage<Applied> follow(StashReply stashed, CompletableFuture<?> result, boolean keepsAnswer) {
         CompletableFuture<Applied> answer =
                 StashedCommand.answerTo(client, stashed, result).toCompletableFuture();
-        Future<?> unused = result.whenComplete((reply, failure) -> {
+        Future<?> _ = result.whenComplete((reply, failure) -> {
             if (!answer.isDone() || answer.isCompletedExceptionally()) {
                 releases.withdraw(stashed.ticket(), keepsAnswer);
             }
@@ -153,7 +153,7 @@ public final class EncodedClient {
         CompletableFuture<R> result = client.connection().runtime().newStage();
         Timers timers = Polling.timersOf(client);
         long end = timers.deadline(wait);
-        Future<?> unused = timers.repeat(
+        Future<?> _ = timers.repeat(
                         Polling.PAUSE,
                         () -> awaitOnce(query, timers.left(end)),
                         last -> last.failure() == null

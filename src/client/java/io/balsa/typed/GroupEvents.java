@@ -195,7 +195,7 @@ final class GroupEvents<E> implements EventFeed<E> {
             isAllHandled = !closed && handled >= read.position();
         }
         if (isAllHandled) {
-            CompletionStage<Void> unused = confirmations.add(last.position());
+            CompletionStage<Void> _ = confirmations.add(last.position());
         }
     }
 

@@ -41,7 +41,7 @@ final class Releases {
     void withdraw(Ticket ticket, boolean keepsAnswer) {
         EffectRequest request =
                 keepsAnswer ? new EffectRequest.EndWait(ticket) : new EffectRequest.Release(List.of(ticket));
-        Future<?> unused = Polling.timersOf(client)
+        Future<?> _ = Polling.timersOf(client)
                 .repeat(
                         Polling.PAUSE,
                         () -> client.submit(request.encode()),

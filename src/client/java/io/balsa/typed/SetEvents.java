@@ -197,7 +197,7 @@ final class SetEvents<E> implements EventFeed<E> {
 
     /** Asks until the shard has events or refuses. */
     private void ask(PerShard<Shard> all, Shard shard, CompletableFuture<List<Event<E>>> answer) {
-        Future<?> unused = timers.repeat(
+        Future<?> _ = timers.repeat(
                         Polling.PAUSE,
                         () -> shard.events.next(WAIT),
                         last -> last.failure() == null

@@ -195,7 +195,7 @@ final class ClientSubscriptions {
         OptionalLong before = state.generation;
         state.generation = OptionalLong.of(delivered.generation());
         if (!state.generation.equals(before)) {
-            CompletionStage<?> unused = state.wish
+            CompletionStage<?> _ = state.wish
                     .consumer()
                     .apply(new Delivered(Entries.EMPTY, delivered.commitIndex(), delivered.generation()));
         }

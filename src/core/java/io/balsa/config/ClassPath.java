@@ -28,11 +28,6 @@ public final class ClassPath {
             "pekko-serialization-jackson", "pekko.serialization.jackson.jackson-modules",
             "pekko-stream", "pekko.stream.materializer.dispatcher");
 
-    private static final String NOT_MERGED = "the class path lacks the defaults of %s. Each library has them in a file"
-            + " reference.conf. If the program is packed into a single jar, merge these files by appending them: with"
-            + " an AppendingTransformer for reference.conf in the Maven Shade plugin, or append(\"reference.conf\") in"
-            + " Gradle's Shadow plugin. Otherwise add the libraries";
-
     private ClassPath() {}
 
     /**
@@ -110,8 +105,7 @@ public final class ClassPath {
                 .sorted()
                 .toList();
         if (!missing.isEmpty()) {
-            throw new BadConfigException(
-                    List.of(new Problem(REFERENCE, 0, NOT_MERGED.formatted(String.join(", ", missing)))));
+            throw new BadConfigException(List.of(new Problem(REFERENCE, 0, notMerged(String.join(", ", missing)))));
         }
         return defaults;
     }
@@ -122,5 +116,12 @@ public final class ClassPath {
         } catch (ConfigException.NotResolved reference) {
             return true;
         }
+    }
+
+    private static String notMerged(String libraries) {
+        return "the class path lacks the defaults of " + libraries + ". Each library has them in a file reference.conf."
+                + " If the program is packed into a single jar, merge these files by appending them: with an"
+                + " AppendingTransformer for reference.conf in the Maven Shade plugin, or append(\"reference.conf\") in"
+                + " Gradle's Shadow plugin. Otherwise add the libraries";
     }
 }

@@ -30,10 +30,6 @@ final class SettingsReader {
 
     private static final String NO_FOLDER = "names no folder. Write \".\" for the working directory";
 
-    /** Earlier versions accepted any name. A node that used another folder now would start without its data. */
-    private static final String IN_USE = "%s = \"%s\" %s. The node goes on with its data in %s; before you change the"
-            + " setting, stop the node and move that folder to the same place below the new one";
-
     private static final String SEARCH =
             ". If the node has run before, its data is in a folder of that name where it was started: move it first";
 
@@ -246,8 +242,7 @@ final class SettingsReader {
         mistake.ifPresent(why -> {
             if (Files.isDirectory(folder)) {
                 configReader.warn(Problem.at(
-                        configReader.config().getValue(key).origin(),
-                        IN_USE.formatted(key, text, why, folder.toAbsolutePath())));
+                        configReader.config().getValue(key).origin(), inUse(key, text, why, folder.toAbsolutePath())));
             } else {
                 configReader.reject(key, folder.isAbsolute() || text.isBlank() ? why : why + SEARCH);
             }
@@ -402,5 +397,12 @@ final class SettingsReader {
                 file.isEmpty() ? Optional.empty() : Optional.of(path),
                 configReader.size("raft.trace.max-size", MIB, MIB * MIB),
                 configReader.size("raft.trace.max-queue", MIB, 1024 * MIB));
+    }
+
+    /** Earlier versions accepted any name. A node that used another folder now would start without its data. */
+    private static String inUse(String key, String text, String why, Path folder) {
+        return key + " = \"" + text + "\" " + why + ". The node goes on with its data in " + folder
+                + "; before you change the setting, stop the node and move that folder to the same place below the"
+                + " new one";
     }
 }

@@ -93,7 +93,7 @@ final class MachineEvidence {
 
     private static boolean isKeyValueCommand(byte[] command) {
         try {
-            KvCommand unused = KvCommand.decode(command);
+            KvCommand _ = KvCommand.decode(command);
             return true;
         } catch (MalformedException other) {
             return false;

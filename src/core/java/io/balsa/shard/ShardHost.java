@@ -311,7 +311,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
                         server, Local.Resign::new, LONGEST_RESIGNATION, scheduler))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new);
-        Future<?> unused =
+        Future<?> _ =
                 CompletableFuture.allOf(answers).thenRun(() -> request.replyTo().tell(new Local.Resigned()));
         return this;
     }

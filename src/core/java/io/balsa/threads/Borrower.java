@@ -112,7 +112,7 @@ final class Borrower {
             watched = true;
             // All threads are checked at the same moments, so that the timer wakes once for them.
             long delay = limits.checkNanos() - Math.floorMod(System.nanoTime(), limits.checkNanos());
-            Future<?> unused = TIMER.schedule(this::check, delay, TimeUnit.NANOSECONDS);
+            Future<?> _ = TIMER.schedule(this::check, delay, TimeUnit.NANOSECONDS);
         }
     }
 

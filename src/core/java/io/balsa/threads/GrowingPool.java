@@ -94,7 +94,7 @@ final class GrowingPool extends SharingPool {
 
     private void checkLater() {
         long before = begun.get();
-        Future<?> unused = Borrower.TIMER.schedule(() -> check(before), checkNanos, TimeUnit.NANOSECONDS);
+        Future<?> _ = Borrower.TIMER.schedule(() -> check(before), checkNanos, TimeUnit.NANOSECONDS);
     }
 
     private synchronized void check(long begunBefore) {

@@ -9,9 +9,6 @@ import org.apache.pekko.Version;
 /** Runs the test of a protection that depends on internals of Pekko, so that it is never lost in silence. */
 @InternalApi
 public final class SelfTest {
-    private static final String FAILED = "a self-test has failed: Balsa cannot %s. It uses internals of Pekko for this,"
-            + " which do not work as expected in Pekko %s with this configuration. Use one version of %s for all"
-            + " artifacts of Pekko, and do not replace the mailboxes of its streams";
 
     private SelfTest() {}
 
@@ -36,7 +33,13 @@ public final class SelfTest {
         } catch (RuntimeException | LinkageError failure) {
             cause = failure;
         }
-        throw new IncompatibleLibrariesException(
-                FAILED.formatted(protection, Version.current(), PekkoVersions.RANGE) + wayOut, cause);
+        throw new IncompatibleLibrariesException(failed(protection) + wayOut, cause);
+    }
+
+    private static String failed(String protection) {
+        return "a self-test has failed: Balsa cannot " + protection + ". It uses internals of Pekko for this, which do"
+                + " not work as expected in Pekko " + Version.current()
+                + " with this configuration. Use one version of " + PekkoVersions.RANGE
+                + " for all artifacts of Pekko, and do not replace the mailboxes of its streams";
     }
 }

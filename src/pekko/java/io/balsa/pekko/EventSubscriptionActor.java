@@ -128,7 +128,7 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
         timers.startTimerWithFixedDelay(Signal.OVERDUE, WARN_AFTER);
         CompletableFuture<Void> own = new CompletableFuture<>();
         handled = own;
-        Future<?> unused = own.thenRun(() -> self.tell(new Confirmed(next)));
+        Future<?> _ = own.thenRun(() -> self.tell(new Confirmed(next)));
         request.deliver(EventDelivery.of(next, () -> own.complete(null)));
         return this;
     }
@@ -190,7 +190,7 @@ final class EventSubscriptionActor<E> extends AbstractBehavior<Object> {
         }
         Event<E> last = unconfirmed.get();
         reader.closeWhenDrained();
-        Future<?> unused = handled.thenRun(() -> reader.confirm(last));
+        Future<?> _ = handled.thenRun(() -> reader.confirm(last));
         try {
             getContext().getSystem().systemActorOf(lastWatch(), "balsa-reader-" + UUID.randomUUID(), Props.empty());
         } catch (IllegalStateException terminating) {

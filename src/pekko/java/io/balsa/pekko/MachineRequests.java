@@ -107,7 +107,7 @@ final class MachineRequests extends AbstractBehavior<Object> {
         long number = ++lastNumber;
         commands.get(replyTo).put(number, result);
         ActorRef<Object> self = getContext().getSelf();
-        Future<?> unused = result.whenComplete((value, failure) -> {
+        Future<?> _ = result.whenComplete((value, failure) -> {
             if (!result.isCancelled()) {
                 self.tell(new Answered(replyTo, number));
                 replyTo.tell(Replies.status(reply.apply(value), failure));

@@ -254,7 +254,7 @@ final class ApplicationNode implements HealthReport.Source, ApplicationListener<
         if (closed) {
             return;
         }
-        Future<?> unused = TimerThread.after(BETWEEN_HAND_OVERS, this::handOver);
+        Future<?> _ = TimerThread.after(BETWEEN_HAND_OVERS, this::handOver);
         if (raft.isLeader()) {
             CompletionStage<?> unusedAnswer = nodes().transfer(config.settings().address(), Optional.empty());
         }

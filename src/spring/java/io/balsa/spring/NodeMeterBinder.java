@@ -39,7 +39,7 @@ final class NodeMeterBinder implements MeterBinder, AutoCloseable {
         AtomicLong secondsUntilShards = new AtomicLong();
         Runnable update = () -> update(meters, ofShards, secondsUntilShards);
         update.run();
-        Future<?> unused = timer.scheduleWithFixedDelay(update, 1, 1, TimeUnit.SECONDS);
+        Future<?> _ = timer.scheduleWithFixedDelay(update, 1, 1, TimeUnit.SECONDS);
     }
 
     private void update(RaftMeters meters, ShardMeters ofShards, AtomicLong secondsUntilShards) {

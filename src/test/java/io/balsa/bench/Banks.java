@@ -55,7 +55,7 @@ final class Banks extends Measurement {
             throw new ParameterException(spec().commandLine(), "--turns must be 1 or more, and --seconds 0.1 or more");
         }
         InsideSource source = new InsideSource(cluster, folder());
-        ProgressDisplay.phase("warming up, %d s", warmup);
+        ProgressDisplay.phase("warming up, " + warmup + " s");
         for (int turn = 0; turn < warmup / seconds; turn++) {
             turn(cluster, source, turn % 2 == 0 ? BYTES : TYPED);
         }

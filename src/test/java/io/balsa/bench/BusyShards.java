@@ -93,14 +93,14 @@ final class BusyShards implements Callable<Integer> {
     }
 
     private ShardedLoad warm(ShardedLoad cluster) throws IOException, LocalFailure {
-        ProgressDisplay.phase("%s: warming up, %d s", cluster.name(), warmup);
+        ProgressDisplay.phase(cluster.name() + ": warming up, " + warmup + " s");
         loads.forEach(inFlight -> cluster.run(inFlight, warmup / loads.size()));
         cluster.signal("STOP");
         return cluster;
     }
 
     private void measure(ShardedLoad cluster, int turn) throws Exception {
-        ProgressDisplay.phase("%s: turn %d", cluster.name(), turn);
+        ProgressDisplay.phase(cluster.name() + ": turn " + turn);
         cluster.signal("CONT");
         cluster.run(loads.get(0), SETTLING_SECONDS);
         Waiting.await("even leaders", cluster::hasEvenLeaders);

@@ -53,7 +53,7 @@ final class Handover extends Measurement {
         LatencyRecorder latencyRecorder = new LatencyRecorder();
         long began = System.nanoTime();
         for (int round = 1; round <= tries; round++) {
-            ProgressDisplay.phase("round %d of %d", round, tries);
+            ProgressDisplay.phase("round " + round + " of " + tries);
             keepBusy(cluster);
             cluster.awaitApplied(cluster.submit(command()).index());
             NodeProcess leader = cluster.node(cluster.awaitLeader(0).leader().orElseThrow());

@@ -72,7 +72,7 @@ class LargeStates implements Callable<Integer> {
         NodeCommandLine command = NodeCommandLine.script(Path.of(System.getProperty("bench.home")), "-Xmx" + heap);
         List<FilledCluster> clusters = new ArrayList<>();
         for (String state : states) {
-            ProgressDisplay.phase("filling %s", state);
+            ProgressDisplay.phase("filling " + state);
             clusters.add(FilledCluster.of(command, Path.of(System.getProperty("bench.folder")), state, size));
         }
         measure(clusters);
@@ -82,7 +82,7 @@ class LargeStates implements Callable<Integer> {
     private void measure(List<FilledCluster> clusters) throws IOException, LocalFailure {
         for (int round = 0; round < warmupTurns; round++) {
             for (FilledCluster cluster : clusters) {
-                ProgressDisplay.phase("warming up %s", cluster);
+                ProgressDisplay.phase("warming up " + cluster);
                 cluster.write(keys.get(round % keys.size()), writes, inFlight);
             }
         }
@@ -100,7 +100,7 @@ class LargeStates implements Callable<Integer> {
         for (int round = 1; round <= count; round++) {
             Map<FilledCluster, CsvRow> rows = new HashMap<>();
             for (FilledCluster cluster : order) {
-                ProgressDisplay.phase("measuring %s, turn %d of %d", cluster, round, count);
+                ProgressDisplay.phase("measuring " + cluster + ", turn " + round + " of " + count);
                 rows.put(cluster, turn.measure(cluster));
                 write(rows.get(cluster));
             }

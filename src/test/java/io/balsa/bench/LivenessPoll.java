@@ -22,14 +22,14 @@ final class LivenessPoll implements AutoCloseable {
     private final AtomicInteger failures = new AtomicInteger();
 
     LivenessPoll(List<String> nodes) {
-        Future<?> unused = timer.scheduleWithFixedDelay(() -> nodes.forEach(this::ask), 0, 1, TimeUnit.SECONDS);
+        Future<?> _ = timer.scheduleWithFixedDelay(() -> nodes.forEach(this::ask), 0, 1, TimeUnit.SECONDS);
     }
 
     private void ask(String node) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node + "/alive"))
                 .timeout(TIMEOUT)
                 .build();
-        Future<?> unused = client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+        Future<?> _ = client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
                 .whenComplete((response, failure) ->
                         failures.addAndGet(failure == null && response.statusCode() == 200 ? 0 : 1));
     }

@@ -92,15 +92,15 @@ abstract class Loads extends Measurement {
         require(parts > 0 && (parts == 1 || !syncs), "--parts", "1 or more, and 1 with --syncs, which ends the nodes");
         LoadSpec loadSpec = loadSpec(size, clients, Duration.ofSeconds(seconds));
         try (LoadSource loadSource = open(cluster)) {
-            ProgressDisplay.phase("warming up, %d s", warmup);
+            ProgressDisplay.phase("warming up, " + warmup + " s");
             loadSource.run(loadSpec(size, clients, Duration.ofSeconds(warmup)));
             for (int part = 1; part < parts; part++) {
-                ProgressDisplay.phase("measuring, %d s, %d of %d", seconds, part, parts);
+                ProgressDisplay.phase("measuring, " + seconds + " s, " + part + " of " + parts);
                 CsvRow earlier = row(spec().name());
                 measure(cluster, loadSource, loadSpec, earlier);
                 write(earlier);
             }
-            ProgressDisplay.phase("measuring, %d s", seconds);
+            ProgressDisplay.phase("measuring, " + seconds + " s");
             measure(cluster, loadSource, loadSpec, csvRow);
         }
     }

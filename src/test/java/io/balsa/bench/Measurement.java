@@ -78,7 +78,7 @@ abstract class Measurement implements Callable<Integer> {
 
     @Override
     public final Integer call() throws IOException, LocalFailure {
-        ProgressDisplay.phase("%d nodes start", nodes);
+        ProgressDisplay.phase(nodes + " nodes start");
         NodeCommandLine nodeCommand =
                 from() == From.INSIDE ? InsideNode.launch(home, flags()) : NodeCommandLine.script(home, flags());
         try (LocalCluster cluster = LocalCluster.start(nodeCommand, folder, nodes, settings())) {

@@ -88,7 +88,7 @@ final class Overload extends Measurement {
         LockingClients clients = new LockingClients(way == Way.HTTP ? http : actors, clientCount, size);
         try (ProcessorLimit limit = new ProcessorLimit();
                 LivenessPoll liveness = new LivenessPoll(http)) {
-            ProgressDisplay.phase("warming up, %d s", warmup);
+            ProgressDisplay.phase("warming up, " + warmup + " s");
             peakRate(clients, Duration.ofSeconds(warmup));
             for (NodeProcess node : millicores > 0 ? cluster.nodes() : List.<NodeProcess>of()) {
                 limit.limit(node.process(), millicores);
@@ -136,7 +136,7 @@ final class Overload extends Measurement {
     }
 
     private Flood overload(LockingClients clients, double peak) {
-        ProgressDisplay.phase("overload, %d s", seconds);
+        ProgressDisplay.phase("overload, " + seconds + " s");
         LongAdder acknowledged = new LongAdder();
         long[] lastSentAt = new long[1];
         long begin = System.nanoTime();

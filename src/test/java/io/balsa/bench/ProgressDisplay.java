@@ -1,6 +1,5 @@
 package io.balsa.bench;
 
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -21,8 +20,8 @@ final class ProgressDisplay {
     private ProgressDisplay() {}
 
     /** Begins another phase. */
-    static synchronized void phase(String text, Object... values) {
-        phase = String.format(Locale.ROOT, text, values);
+    static synchronized void phase(String text) {
+        phase = text;
         began = System.nanoTime();
         show();
     }

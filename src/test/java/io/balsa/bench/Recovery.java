@@ -37,7 +37,7 @@ final class Recovery extends Measurement {
 
     @Override
     void measure(LocalCluster cluster, CsvRow csvRow) throws IOException, LocalFailure {
-        ProgressDisplay.phase("writing %d entries", entries);
+        ProgressDisplay.phase("writing " + entries + " entries");
         fill(cluster);
         CsvRow one = row("recovery-one").put("size", size).put("note", "from the start until all is applied");
         write(one.put(restartOne(cluster)));
@@ -61,7 +61,7 @@ final class Recovery extends Measurement {
         long start = System.nanoTime();
         LatencyRecorder latencyRecorder = new LatencyRecorder();
         for (int round = 1; round <= tries; round++) {
-            ProgressDisplay.phase("restarting one, %d of %d", round, tries);
+            ProgressDisplay.phase("restarting one, " + round + " of " + tries);
             String leader = cluster.awaitLeader(0).leader().orElseThrow();
             NodeProcess follower = cluster.nodes().stream()
                     .filter(node -> !node.id().equals(leader))
@@ -82,7 +82,7 @@ final class Recovery extends Measurement {
         long start = System.nanoTime();
         LatencyRecorder latencyRecorder = new LatencyRecorder();
         for (int round = 1; round <= tries; round++) {
-            ProgressDisplay.phase("restarting all, %d of %d", round, tries);
+            ProgressDisplay.phase("restarting all, " + round + " of " + tries);
             cluster.nodes().forEach(NodeProcess::terminate);
             for (NodeProcess node : cluster.nodes()) {
                 node.awaitEnd();

@@ -78,7 +78,7 @@ final class ShardFaults implements Callable<Integer> {
 
     private void warmUp(ShardedLoad started) throws Exception {
         cluster = started;
-        ProgressDisplay.phase("%s: warming up for %d s", cluster.name(), warmup);
+        ProgressDisplay.phase(cluster.name() + ": warming up for " + warmup + " s");
         cluster.run(IN_FLIGHT_EACH * shards, warmup);
         Waiting.await("even leaders", cluster::hasEvenLeaders);
     }

@@ -84,7 +84,7 @@ final class ShardGrowth implements Callable<Integer> {
 
     private ShardedLoad warm(int size, int count) throws IOException, LocalFailure {
         ShardedLoad cluster = ShardedLoad.embedded(size, count, "");
-        ProgressDisplay.phase("%s: warming up, %d s", cluster.name(), warmup * size);
+        ProgressDisplay.phase(cluster.name() + ": warming up, " + (warmup * size) + " s");
 
         loads.forEach(inFlight -> cluster.run(inFlight, warmup * size / loads.size()));
         cluster.signal("STOP");
@@ -92,7 +92,7 @@ final class ShardGrowth implements Callable<Integer> {
     }
 
     private void measure(ShardedLoad cluster, int turn) throws Exception {
-        ProgressDisplay.phase("%s: turn %d", cluster.name(), turn);
+        ProgressDisplay.phase(cluster.name() + ": turn " + turn);
         cluster.signal("CONT");
         cluster.run(loads.get(0), SETTLING_SECONDS);
         Waiting.await("even leaders", cluster::hasEvenLeaders);
@@ -124,7 +124,7 @@ final class ShardGrowth implements Callable<Integer> {
     private static void compareState(List<ShardedLoad> clusters) throws IOException, LocalFailure {
         double largest = 0;
         for (ShardedLoad cluster : List.of(clusters.get(2), clusters.get(1), clusters.get(0))) {
-            ProgressDisplay.phase("%s: filling", cluster.name());
+            ProgressDisplay.phase(cluster.name() + ": filling");
             cluster.signal("CONT");
             double mib = cluster.fill() / (double) (1 << 20);
             cluster.signal("STOP");

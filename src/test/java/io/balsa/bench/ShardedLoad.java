@@ -47,7 +47,7 @@ final class ShardedLoad {
 
     private ShardedLoad(int nodes, int shards, NodeCommandLine command) throws IOException, LocalFailure {
         this.name = (shards == 0 ? "one group" : shards + " shards") + " on " + nodes + " nodes";
-        ProgressDisplay.phase("%s: starting", name);
+        ProgressDisplay.phase(name + ": starting");
         Path folder = Files.createTempDirectory(Path.of(System.getProperty("bench.folder")), "cluster");
         List<String> settings = shards == 0 ? List.of() : List.of("raft.shards." + SET + ".count = " + shards);
         this.cluster = LocalCluster.start(command, folder, nodes, settings);

@@ -35,7 +35,7 @@ final class Starts implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, LocalFailure {
         for (int round = 1; round <= tries; round++) {
-            ProgressDisplay.phase("round %d of %d", round, tries);
+            ProgressDisplay.phase("round " + round + " of " + tries);
             ours.add(measure(Path.of(System.getProperty("bench.home"))));
             if (against != null) {
                 theirs.add(measure(against));

@@ -69,7 +69,7 @@ final class CloseWhileWaitingTest {
 
         @Override
         public void listServers(Consumer<? super Outcome<List<String>>> answer) {
-            Future<?> unused = serversAreKnown.thenRun(() -> answer.accept(new Outcome.Done<>(List.of(ADDRESS))));
+            Future<?> _ = serversAreKnown.thenRun(() -> answer.accept(new Outcome.Done<>(List.of(ADDRESS))));
         }
 
         /** The only member is being refilled, and is not ready for anything else. */

@@ -64,7 +64,7 @@ final class EndOfConnectionTest {
         CompletableFuture<Void> examined = new CompletableFuture<>();
         CompletableFuture<Void> own = new CompletableFuture<>();
         CompletionStage<Void> stage = connection.runtime().stageForProgram(own);
-        Future<?> unused = timers.after(Duration.ZERO, () -> {
+        Future<?> _ = timers.after(Duration.ZERO, () -> {
             begun.complete(null);
             Waits.uninterruptibly(examined, Duration.ofMillis(300));
             own.complete(null);

@@ -77,7 +77,7 @@ final class GrowingClusterTest {
     @Test
     void aSubscriberThatIsAlwaysServedStillLearnsOfTheNode() {
         client.tell(new RaftClient.LearnMembers());
-        var unused = main.subscribe(1).next(LIMIT);
+        var _ = main.subscribe(1).next(LIMIT);
         ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
         members = List.of(FIRST, SECOND);
 
@@ -93,7 +93,7 @@ final class GrowingClusterTest {
         follower = FIRST;
         client.tell(new RaftClient.LearnMembers());
         assertServed(main);
-        var unused = main.subscribe(1).next(LIMIT);
+        var _ = main.subscribe(1).next(LIMIT);
         ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
         deliver(first, 15);
 
@@ -108,7 +108,7 @@ final class GrowingClusterTest {
     void aBusySubscriberLeavesAFrozenNodeAfterTheFirstSilence() {
         members = List.of(FIRST, SECOND);
         client.tell(new RaftClient.LearnMembers());
-        var unused = main.subscribe(1).next(LIMIT);
+        var _ = main.subscribe(1).next(LIMIT);
         deliver(subscribed.receiveMessage(LIMIT), 12);
 
         leader = SECOND;
@@ -121,7 +121,7 @@ final class GrowingClusterTest {
     void aBusySubscriberLooksForAnotherNodeAfterALoss() {
         members = List.of(FIRST, SECOND);
         client.tell(new RaftClient.LearnMembers());
-        var unused = main.subscribe(1).next(LIMIT);
+        var _ = main.subscribe(1).next(LIMIT);
         ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
         deliver(first, 12);
         Entries afterGap = Entries.of(new LogEntry(new EntryId(5, 1), 0, new Payload.NoOp()));

@@ -87,7 +87,7 @@ final class IdleSubscriptionTest {
     @Test
     void itStaysAtAServerThatHasTheEntriesAndIsStillReadingThem() {
         idleForASecond(subscribe());
-        var unused = connection.subscribe(1).next(Duration.ofMinutes(1));
+        var _ = connection.subscribe(1).next(Duration.ofMinutes(1));
         Sent behind = requests.receiveMessage();
 
         idleForASecond(behind);
@@ -96,7 +96,7 @@ final class IdleSubscriptionTest {
     }
 
     private Sent subscribe() {
-        var unused = connection.subscribe(10).next(Duration.ofMinutes(1));
+        var _ = connection.subscribe(10).next(Duration.ofMinutes(1));
         Sent sent = requests.receiveMessage();
         settle();
         return sent;

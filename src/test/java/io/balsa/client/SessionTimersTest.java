@@ -26,8 +26,7 @@ final class SessionTimersTest {
                     });
             assertThat(blocked).succeedsWithin(LIMIT);
 
-            Future<?> unused =
-                    new Timers(ClientEnvironment.REAL).after(Duration.ofMillis(1), () -> fired.complete(null));
+            Future<?> _ = new Timers(ClientEnvironment.REAL).after(Duration.ofMillis(1), () -> fired.complete(null));
 
             assertThat(fired).succeedsWithin(LIMIT);
         } finally {

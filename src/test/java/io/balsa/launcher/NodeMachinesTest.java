@@ -288,10 +288,13 @@ final class NodeMachinesTest {
     }
 
     private Path conf(String... settings) throws IOException {
-        String node = "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\", data-dir = \"%s\"";
         return Files.write(
                 folder.resolve("n.conf"),
-                List.of(node.formatted(folder.resolve("data")), String.join("\n", settings), "}"));
+                List.of(
+                        "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\", data-dir = \"%s\""
+                                .formatted(folder.resolve("data")),
+                        String.join("\n", settings),
+                        "}"));
     }
 
     private int check(String... settings) throws IOException {

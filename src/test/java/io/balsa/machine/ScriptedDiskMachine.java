@@ -112,7 +112,7 @@ public final class ScriptedDiskMachine extends DiskMachine {
         begun.release();
         try {
             for (int i = 0; i < 30_000 && !proceed.tryAcquire(1, TimeUnit.MILLISECONDS); i++) {
-                var unused = view.get(key);
+                var _ = view.get(key);
             }
             return key;
         } catch (InterruptedException e) {

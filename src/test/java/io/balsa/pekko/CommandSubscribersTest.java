@@ -260,7 +260,7 @@ final class CommandSubscribersTest {
 
     /** The stream must fail even if its user resumes after failures. */
     private void assertFails(Source<?, ?> source, Class<? extends Exception> type, String advice) {
-        assertThat(source.toMat(Sink.head(), (unused, head) -> head)
+        assertThat(source.toMat(Sink.head(), (_, head) -> head)
                         .addAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider()))
                         .run(kit.system()))
                 .failsWithin(LIMIT)

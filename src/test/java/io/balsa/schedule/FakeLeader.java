@@ -60,7 +60,7 @@ public final class FakeLeader implements AutoCloseable {
                 own.getUncaughtExceptionHandler().uncaughtException(own, failure);
             }
         };
-        Object unused = thread.schedule(reported, nanos, TimeUnit.NANOSECONDS);
+        Object _ = thread.schedule(reported, nanos, TimeUnit.NANOSECONDS);
     }
 
     public synchronized long open(Duration timeToLive) {

@@ -430,7 +430,7 @@ final class ShardMovesTest {
         assertThat(health.readiness()).singleElement().matches(Health.Check::ok);
         assertThat(health.health()).containsExactly(new Health.Check("shards", false, FIRST + " has no leader"));
         MeterRegistry registry = new SimpleMeterRegistry();
-        ShardMeters unused = new ShardMeters(node.shards(), registry);
+        ShardMeters _ = new ShardMeters(node.shards(), registry);
         assertThat(registry.get("raft.shards.leaderless").gauge().value()).isEqualTo(1);
     }
 }

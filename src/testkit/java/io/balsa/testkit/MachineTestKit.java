@@ -137,7 +137,7 @@ public final class MachineTestKit<M extends StateMachine> {
         Optional<Ticket> ticket = StashReply.in(first).map(StashReply::ticket);
         if (ticket.isPresent()) {
             stashed.put(ticket.get(), answer);
-            Future<?> unused = reply.whenComplete((value, failure) -> release(ticket.get()));
+            Future<?> _ = reply.whenComplete((value, failure) -> release(ticket.get()));
         } else {
             answer.accept(first);
         }

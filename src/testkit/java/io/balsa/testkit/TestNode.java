@@ -228,8 +228,7 @@ public final class TestNode {
         process = new RunningNode(
                 config, machine, Map.copyOf(ofSets), () -> cluster.date().toEpochMilli() + clockError);
         machines = code;
-        Future<?> unused =
-                process.failure().acceptEither(process.failureOfShard(), cause -> cluster.failed(this, cause));
+        Future<?> _ = process.failure().acceptEither(process.failureOfShard(), cause -> cluster.failed(this, cause));
         filterMessages();
     }
 

@@ -130,7 +130,7 @@ final class TcpTunnelSocket extends TunnelSocket {
         linger.cancel(false);
         try {
             socket.close();
-        } catch (IOException unused) {
+        } catch (IOException _) {
             // The socket is closed all the same.
         }
         wakeWriter();
@@ -283,7 +283,7 @@ final class TcpTunnelSocket extends TunnelSocket {
             out.write(WebSocket.close(closeCode, masks));
             Waits.uninterruptibly(allRead, LINGER);
             line.close();
-        } catch (IOException unused) {
+        } catch (IOException _) {
             // The reader notices the closed socket, and reports it.
         } finally {
             abort();

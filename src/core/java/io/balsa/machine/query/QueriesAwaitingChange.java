@@ -121,7 +121,7 @@ final class QueriesAwaitingChange {
     void add(ClientRequest.Query query, BooleanSupplier ready) {
         long wait = Math.min(query.waitMillis().orElse(0L), ClientRequest.Query.LONGEST_WAIT.toMillis());
         if (wait <= 0 || ready.getAsBoolean() || !open.startWaiting(query)) {
-            var unused = answer.applyAsLong(query);
+            var _ = answer.applyAsLong(query);
         } else {
             Address process = processOf.apply(query.client());
             waiting.add(new Waiting(query, machineOf(query), process, ready, ticks + wait / TICK.toMillis()));

@@ -87,8 +87,8 @@ public final class Peers {
      */
     public void applyConfiguration(Configuration configuration) {
         SortedMap<NodeId, String> newMembers = configuration.members();
-        if (newMembers == members) {
-            return; // the common case, and this runs after every append
+        if ((Object) newMembers == members) {
+            return; // the same object is the common case, and this runs after every append
         }
         keepLinksOfRemoved(newMembers.keySet());
         memberAddresses.apply(configuration);

@@ -79,6 +79,6 @@ public final class ClosedLoop {
         }
         latencyRecorder.failed();
         left.incrementAndGet();
-        Future<?> unused = TimerThread.after(RETRY_DELAY, () -> next(send));
+        Future<?> _ = TimerThread.after(RETRY_DELAY, () -> next(send));
     }
 }

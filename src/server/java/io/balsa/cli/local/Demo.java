@@ -72,7 +72,7 @@ public final class Demo implements Callable<Integer> {
             System.err.println("hint: demo.sh --nodes 5");
             return CommandLine.ExitCode.USAGE;
         }
-        step("%d nodes start, as %d processes in %s", count, count, folder);
+        step(count + " nodes start, as " + count + " processes in " + folder);
         NodeCommandLine nodeCommand = NodeCommandLine.script(home, JAVA_OPTS);
         try (LocalCluster cluster = LocalCluster.start(nodeCommand, folder, count, List.of())) {
             return runSteps(cluster);
@@ -83,15 +83,15 @@ public final class Demo implements Callable<Integer> {
         try {
             ClusterView before = cluster.awaitLeader(0);
             NodeProcess killed = cluster.node(before.leader().orElseThrow());
-            step("%s leads in term %d", killed.id(), before.term());
+            step(killed.id() + " leads in term " + before.term());
             put(cluster, "hello");
             killed.kill();
-            step("%s, the leader, is killed (kill -9)", killed.id());
+            step(killed.id() + ", the leader, is killed (kill -9)");
             ClusterView after = cluster.awaitLeader(before.term());
-            step("%s leads in term %d", after.leader().orElseThrow(), after.term());
+            step(after.leader().orElseThrow() + " leads in term " + after.term());
             Applied last = put(cluster, "hello again");
             killed.start();
-            step("%s starts again", killed.id());
+            step(killed.id() + " starts again");
             requireEqualLogs(cluster, last.index());
             out.println("PASS");
             printNextSteps();
@@ -105,7 +105,7 @@ public final class Demo implements Callable<Integer> {
     private Applied put(LocalCluster cluster, String value) throws LocalFailure {
         byte[] key = "greeting".getBytes(StandardCharsets.UTF_8);
         Applied applied = cluster.submit(new KvCommand.Put(key, value.getBytes(StandardCharsets.UTF_8)).encode());
-        step("put greeting \"%s\": committed as entry %d", value, applied.index());
+        step("put greeting \"" + value + "\": committed as entry " + applied.index());
         return applied;
     }
 
@@ -120,7 +120,7 @@ public final class Demo implements Callable<Integer> {
             }
         }
         String names = cluster.nodes().stream().map(NodeProcess::id).collect(Collectors.joining(", "));
-        step("%s hold the same %d entries, and have applied them", names, last);
+        step(names + " hold the same " + last + " entries, and have applied them");
     }
 
     private void printNextSteps() {
@@ -134,16 +134,16 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void report(LocalCluster cluster, LocalFailure failed) throws IOException {
-        step("FAIL: %s", failed.getMessage());
+        step("FAIL: " + failed.getMessage());
         for (NodeProcess node : cluster.nodes()) {
             System.err.println(node.id() + (node.isAlive() ? " runs; its last lines:" : " has ended; its last lines:"));
             node.lastLines(15).forEach(line -> System.err.println("  " + line));
         }
     }
 
-    private void step(String text, Object... values) {
+    private void step(String text) {
         double seconds = Duration.between(began, Instant.now()).toMillis() / 1000.0;
-        out.printf(Locale.ROOT, "%6.1f s  %s%n", seconds, String.format(Locale.ROOT, text, values));
+        out.printf(Locale.ROOT, "%6.1f s  %s%n", seconds, text);
         out.flush();
     }
 }

@@ -138,7 +138,7 @@ final class DataOption {
                     return FileVisitResult.CONTINUE;
                 }
 
-                /** Skips what cannot be read, such as lost+found, and links that form a circle. */
+                // Skips what cannot be read, such as lost+found, and links that form a circle.
                 @Override
                 public FileVisitResult visitFileFailed(Path file, IOException refused) {
                     return FileVisitResult.CONTINUE;

@@ -149,7 +149,7 @@ public final class GuardedProgram {
             if (!isAnnounced && signals() == 1 && stopping.compareTo(SLOW_STOP) >= 0) {
                 isAnnounced = true;
                 // A reader of standard error that hangs must not delay the kill after a loss.
-                Future<?> unused = onOwnThread(
+                Future<?> _ = onOwnThread(
                         "slow-stop",
                         Executors.callable(() -> remarks.accept(
                                 "the program is still stopping, and keeps the lock; a second signal kills it")));

@@ -181,15 +181,15 @@ public final class OpenConnection implements ConnectionTable.Connection, Attribu
     }
 
     public void onClose(Runnable action) {
-        var unused = closing.thenRun(action);
+        var _ = closing.thenRun(action);
     }
 
     void onGiveUp(Runnable action) {
-        var unused = givingUp.thenRun(action);
+        var _ = givingUp.thenRun(action);
     }
 
     void onAbort(Runnable action) {
-        var unused = aborting.thenRun(action);
+        var _ = aborting.thenRun(action);
     }
 
     /** Returns a future that the {@link SocketStage} completes when it has stopped. */

@@ -45,7 +45,7 @@ final class TunnelStates {
     private void pollLater() {
         if (!polling && !waiting.isEmpty()) {
             polling = true;
-            Future<?> unused = TimerThread.after(POLL, this::poll);
+            Future<?> _ = TimerThread.after(POLL, this::poll);
         }
     }
 

@@ -155,7 +155,7 @@ public final class WaitLimit {
     private <T> void askAfter(Duration pause, Question<T> question) {
         int grants = forGrant ? 1 : 0;
         load.pausedGrants().addAndGet(grants);
-        Future<?> unused = TimerThread.after(pause, () -> {
+        Future<?> _ = TimerThread.after(pause, () -> {
             load.pausedGrants().addAndGet(-grants);
             ask(question);
         });
@@ -164,7 +164,7 @@ public final class WaitLimit {
     /** The connection outlives the question, and must not keep its answer, which may be large. */
     private <T> void askWhenGone(Question<T> question) {
         AtomicReference<Question<T>> open = new AtomicReference<>(question);
-        Future<?> unused = question.answer().whenComplete((result, failure) -> open.set(null));
+        Future<?> _ = question.answer().whenComplete((result, failure) -> open.set(null));
         clientGone.thenRun(() -> Optional.ofNullable(open.get()).ifPresent(this::ask));
     }
 

@@ -160,7 +160,7 @@ public final class DiagnosisCollector {
                 .thenApply(report -> Optional.of(new ProbeResult.Timed(report, asked, clock.getAsLong())))
                 .exceptionally(silent -> Optional.empty())
                 .toCompletableFuture();
-        Future<?> unused = reply.thenAccept(said -> said.status()
+        Future<?> _ = reply.thenAccept(said -> said.status()
                 .filter(status -> status.role().equals(ShardStatus.ABSENT))
                 .ifPresent(noServer -> condition.complete(Optional.empty())));
         return limited(address, reply, Reply.NONE)

@@ -117,7 +117,7 @@ final class GuardedProgramTest {
         stopTimeout = Optional.of(GRACE).filter(limit -> cause.equals("limit"));
         GuardedProgram program =
                 script("exec >\"$0\" 2>/dev/null; trap 'echo stopping' TERM; echo $$; while :; do sleep 1; done");
-        Future<?> unused = onOwnThread("user", () -> {
+        Future<?> _ = onOwnThread("user", () -> {
             try (BufferedReader said = Files.newBufferedReader(pipe)) {
                 ProcessHandle.of(Long.parseLong(said.readLine())).ifPresent(started::add);
                 verb.interrupt();
@@ -188,7 +188,7 @@ final class GuardedProgramTest {
         Thread verb = Thread.currentThread();
         GuardedProgram program = script(
                 "exec >\"$0\"; trap 'env -i sleep 300 & echo $!; wait' TERM; echo ready; while :; do sleep 1; done");
-        Future<?> unused = onOwnThread("user", () -> {
+        Future<?> _ = onOwnThread("user", () -> {
             try (BufferedReader said = Files.newBufferedReader(pipe)) {
                 said.readLine();
                 verb.interrupt();

@@ -44,7 +44,7 @@ final class MonitoringTest {
         NodeConfig node = NodeConfig.of(ConfigFactory.parseString(
                 "raft { cluster-id = c, node-id = n, peers.n = \"127.0.0.1:7051\", shards.a.count = 1 }"));
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        ShardMeters unused = new ShardMeters(new ConfiguredShards(node, "").orKeyValues(), registry);
+        ShardMeters _ = new ShardMeters(new ConfiguredShards(node, "").orKeyValues(), registry);
         return registry.scrape();
     }
 

@@ -55,8 +55,7 @@ final class BothJarsIT {
                     Connection actor = Connection.open(System.getProperty("raft.peers.node-1"));
                     Coordination writer = Coordination.of(http);
                     Coordination reader = Coordination.of(actor)) {
-                Object unused =
-                        raft.admin().promote("node-1").toCompletableFuture().join();
+                Object _ = raft.admin().promote("node-1").toCompletableFuture().join();
                 TypedMap<Visit> visits = writer.map("visits").as(Visit.class);
                 visits.put("last", new Visit(Instant.EPOCH, Optional.of("ann")));
                 System.out.println(reader.map("visits").as(Visit.class).get("last"));

@@ -123,11 +123,12 @@ final class HangingLogIT {
     }
 
     private Process start(ProcessBuilder.Redirect output) throws Exception {
-        String settings =
-                "raft { cluster-id = log, node-id = n1, data-dir = data, peers.n1 = \"127.0.0.1:%s\", http.port = %s }";
         Path conf = folder.resolve("n1.conf");
         if (!Files.exists(conf)) {
-            Files.writeString(conf, settings.formatted(Ports.free(), http) + "\nraft.warmup = off");
+            Files.writeString(
+                    conf,
+                    "raft { cluster-id = log, node-id = n1, data-dir = data, peers.n1 = \"127.0.0.1:" + Ports.free()
+                            + "\", http.port = " + http + ", warmup = off }");
         }
         Path logback = Files.writeString(folder.resolve("own.xml"), OWN_LOGBACK);
         ProcessBuilder builder = new ProcessBuilder(

@@ -81,8 +81,10 @@ final class OfflineToolsIT {
     }
 
     private String conf(String cluster) throws IOException {
-        String text = "raft { cluster-id = %s, node-id = node-1, peers.node-1 = \"%s\" }";
-        return Files.writeString(folder.resolve(cluster + ".conf"), text.formatted(cluster, nodes.address(1)))
+        return Files.writeString(
+                        folder.resolve(cluster + ".conf"),
+                        "raft { cluster-id = %s, node-id = node-1, peers.node-1 = \"%s\" }"
+                                .formatted(cluster, nodes.address(1)))
                 .toString();
     }
 

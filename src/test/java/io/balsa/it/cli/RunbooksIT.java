@@ -146,7 +146,7 @@ final class RunbooksIT {
     void aPoisonCommand() throws Exception {
         start(id -> new Counter(1));
         Waiting.join(nodes.raft(1).submit(new byte[] {1}));
-        CompletionStage<?> unused = nodes.raft(1).submit(POISON);
+        CompletionStage<?> _ = nodes.raft(1).submit(POISON);
         restartUntilHeld();
         assertThat(nodes.get(1, "/ready").status()).isEqualTo(503);
         assertThat(nodes.get(1, "/alive").status()).isEqualTo(200);

@@ -135,7 +135,7 @@ final class ShardPowerCutsIT {
     private void write(BalsaClient shard, int writer) {
         long number = acknowledged.get(writer) + 1;
         byte[] value = ByteBuffer.allocate(VALUE_BYTES).putLong(number).array();
-        CompletionStage<?> unused = shard.submit(new KvCommand.Put(KeyValueClient.bytes("w" + writer), value).encode())
+        CompletionStage<?> _ = shard.submit(new KvCommand.Put(KeyValueClient.bytes("w" + writer), value).encode())
                 .thenRun(() -> {
                     acknowledged.set(writer, number);
                     writes.incrementAndGet();

@@ -265,9 +265,11 @@ final class NodeScriptIT {
     }
 
     private String conf(int port) throws IOException {
-        String text = "raft { cluster-id = it, node-id = n, peers.n = \"pekko://raft@127.0.0.1:%d/user/raft\" }\n"
-                + "raft { http.enabled = off, warmup = off }";
-        return Files.writeString(folder.resolve(port + ".conf"), text.formatted(port))
+        return Files.writeString(
+                        folder.resolve(port + ".conf"),
+                        ("raft { cluster-id = it, node-id = n, peers.n = \"pekko://raft@127.0.0.1:%s/user/raft\" }\n"
+                                        + "raft { http.enabled = off, warmup = off }")
+                                .formatted(port))
                 .toString();
     }
 

@@ -58,7 +58,7 @@ final class RegisterWorker extends Worker {
         }
         if (turns.completes(key)) {
             // No check depends on the removal, and a few keys that stay take little room.
-            var unused = mapOf(key).removeAsync(key);
+            var _ = mapOf(key).removeAsync(key);
         }
     }
 

@@ -54,26 +54,6 @@ final class NatAndProxyIT {
 
     private static final String HTTP = "raft { http.host = \"0.0.0.0\", anybody-on-the-network-may-do-anything = on }";
 
-    /** The defaults are those of Debian's {@code /etc/haproxy/haproxy.cfg}, without its log and its error pages. */
-    private static final String HAPROXY = """
-            global
-                maxconn 100
-            defaults
-                mode http
-                timeout connect 5000
-                timeout client  50000
-                timeout server  50000
-            listen balsa
-                bind 127.0.0.1:8080
-                balance roundrobin
-                option httpchk GET /ready
-                monitor-uri /all-up
-                monitor fail if { nbsrv(balsa) lt 3 }
-                server db1 db1:8051 %1$s
-                server db2 db2:8051 %1$s
-                server db3 db3:8051 %1$s
-            """;
-
     @TempDir
     private Path folder;
 
@@ -291,7 +271,7 @@ final class NatAndProxyIT {
     }
 
     private void startProxy(String machine, String check) throws IOException {
-        Path file = Files.writeString(folder.resolve(machine + ".cfg"), HAPROXY.formatted(check));
+        Path file = Files.writeString(folder.resolve(machine + ".cfg"), haproxySettings(check));
         programs.start("haproxy-" + machine, machines.on(machine, "haproxy", "-db", "-f", file.toString()));
     }
 
@@ -308,5 +288,27 @@ final class NatAndProxyIT {
 
     private Shell.Result run(String machine, String... command) throws IOException, InterruptedException {
         return Shell.run(machines.on(machine, command).toArray(String[]::new));
+    }
+
+    /** The defaults are those of Debian's {@code /etc/haproxy/haproxy.cfg}, without its log and its error pages. */
+    private static String haproxySettings(String check) {
+        return """
+            global
+                maxconn 100
+            defaults
+                mode http
+                timeout connect 5000
+                timeout client  50000
+                timeout server  50000
+            listen balsa
+                bind 127.0.0.1:8080
+                balance roundrobin
+                option httpchk GET /ready
+                monitor-uri /all-up
+                monitor fail if { nbsrv(balsa) lt 3 }
+                server db1 db1:8051 %1$s
+                server db2 db2:8051 %1$s
+                server db3 db3:8051 %1$s
+            """.formatted(check);
     }
 }

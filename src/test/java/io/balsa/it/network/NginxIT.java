@@ -33,15 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A client behind nginx, with the lines of {@code client.md}. */
 @Tag("platform")
 final class NginxIT {
-    private static final String FRAME = """
-            daemon off; master_process off; pid nginx.pid; error_log stderr;
-            events {}
-            http {
-                access_log access.log;
-                client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
-                %s
-            }
-            """;
 
     private final int port = Ports.free();
 
@@ -107,7 +98,15 @@ final class NginxIT {
     }
 
     private void startNginx(String lines) throws IOException {
-        Path file = Files.writeString(folder.resolve("nginx.conf"), FRAME.formatted(lines));
+        Path file = Files.writeString(folder.resolve("nginx.conf"), """
+            daemon off; master_process off; pid nginx.pid; error_log stderr;
+            events {}
+            http {
+                access_log access.log;
+                client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+                %s
+            }
+            """.formatted(lines));
         programs.start("nginx", List.of("nginx", "-p", folder.toString(), "-c", file.toString()));
     }
 

@@ -25,26 +25,6 @@ final class ModulePathIT {
     /** These have no valid name as modules, so build tools put them on the class path. */
     private static final String UNNAMED = "(jackson-module-scala|paranamer).*";
 
-    private static final String NODE = """
-            var config = com.typesafe.config.ConfigFactory.parseString(\"""
-                    raft { cluster-id = c, node-id = n, warmup = off, client.timeout = 1 m }
-                    raft { data-dir = "%s", peers.n = "127.0.0.1:%s", membership.listen-before-founding = off }
-                    \""");
-            record Visit(java.time.Instant at, java.util.Optional<String> by) {}
-            try (var raft = io.balsa.Raft.start(config, new io.balsa.kv.KeyValueMachine());
-                    var client = io.balsa.client.Connection.open(config);
-                    var shared = io.balsa.coordination.Coordination.of(client)) {
-                var visits = shared.map("visits").as(Visit.class);
-                visits.put("last", new Visit(java.time.Instant.EPOCH, java.util.Optional.of("ann")));
-                System.out.println(visits.get("last").orElseThrow());
-            }
-            """;
-
-    private static final String CLIENT = """
-            io.balsa.client.Connection.open("http://127.0.0.1:%s").close();
-            System.out.println("opened");
-            """;
-
     @TempDir
     private Path folder;
 
@@ -76,7 +56,10 @@ final class ModulePathIT {
         String version = Shell.HOME.getFileName().toString().substring("balsa-".length());
         Path client = Shell.HOME.resolveSibling("client").resolve("balsa-client-" + version + ".jar");
         String modules = client + File.pathSeparator + jars("(config|jackson-(core|annotations|databind))-.*");
-        String program = CLIENT.formatted(Ports.free());
+        String program = """
+            io.balsa.client.Connection.open("http://127.0.0.1:%s").close();
+            System.out.println("opened");
+            """.formatted(Ports.free());
         String jackson = "requires com.fasterxml.jackson.databind;";
 
         Shell.Result without = run("module shop { requires io.balsa.client; }", program, modules);
@@ -88,7 +71,20 @@ final class ModulePathIT {
     }
 
     private String node() {
-        return NODE.formatted(folder.resolve("data"), Ports.free());
+        return """
+            var config = com.typesafe.config.ConfigFactory.parseString(\"""
+                    raft { cluster-id = c, node-id = n, warmup = off, client.timeout = 1 m }
+                    raft { data-dir = "%s", peers.n = "127.0.0.1:%s", membership.listen-before-founding = off }
+                    \""");
+            record Visit(java.time.Instant at, java.util.Optional<String> by) {}
+            try (var raft = io.balsa.Raft.start(config, new io.balsa.kv.KeyValueMachine());
+                    var client = io.balsa.client.Connection.open(config);
+                    var shared = io.balsa.coordination.Coordination.of(client)) {
+                var visits = shared.map("visits").as(Visit.class);
+                visits.put("last", new Visit(java.time.Instant.EPOCH, java.util.Optional.of("ann")));
+                System.out.println(visits.get("last").orElseThrow());
+            }
+            """.formatted(folder.resolve("data"), Ports.free());
     }
 
     private static String ofManual() throws IOException {

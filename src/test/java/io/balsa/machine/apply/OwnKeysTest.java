@@ -53,7 +53,7 @@ final class OwnKeysTest {
             KIT,
             ApplierHarness.emptyStore(),
             new RecordingMachine(),
-            unused -> CoordinationMachines.beside(lots),
+            _ -> CoordinationMachines.beside(lots),
             new ReplicaFiles(new SimDisk()),
             EntryId.NONE);
     private long last;

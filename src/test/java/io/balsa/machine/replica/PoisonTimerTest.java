@@ -81,7 +81,7 @@ final class PoisonTimerTest {
 
     private ApplierHarness start(OnHeap machine, List<SkipCause> causes) {
         ApplierHarness server = new ApplierHarness(
-                KIT, ApplierHarness.emptyStore(), new RecordingMachine(), unused -> machine, files, EntryId.NONE);
+                KIT, ApplierHarness.emptyStore(), new RecordingMachine(), _ -> machine, files, EntryId.NONE);
         server.applier.tell(
                 new Applier.Skip(causes.stream().map(SkipCause::index).toList(), causes));
         server.commit(6, LOG);

@@ -83,7 +83,7 @@ public final class ProgramProcess {
     }
 
     public void after(long millis, Runnable action) {
-        Future<?> unused = after(Duration.ofMillis(millis), action);
+        Future<?> _ = after(Duration.ofMillis(millis), action);
     }
 
     Future<?> after(Duration time, Runnable action) {
@@ -140,7 +140,7 @@ public final class ProgramProcess {
     /** Ends the program at once, and closes its connection. Runs a check after the last callbacks, and then exits. */
     void close(Runnable check) {
         closed = true;
-        Future<?> unused = client.after(Duration.ofMillis(1), () -> {
+        Future<?> _ = client.after(Duration.ofMillis(1), () -> {
             client.close();
             Future<?> unusedToo = client.after(Duration.ofNanos(1), () -> {
                 check.run();

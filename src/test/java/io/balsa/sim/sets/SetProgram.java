@@ -113,7 +113,7 @@ final class SetProgram {
 
     /** Runs an action in this process after some milliseconds, unless the program has ended. */
     void later(int millis, Runnable action) {
-        Future<?> unused = process.after(Duration.ofMillis(millis), () -> {
+        Future<?> _ = process.after(Duration.ofMillis(millis), () -> {
             if (!isClosed) {
                 checked(action);
             }
