@@ -42,7 +42,7 @@ final class AdviceTest {
 
         for (Path file : sources()) {
             String code = Files.readString(file)
-                    .replaceAll("(?s)/\\*\\*.*?\\*/| /// [^\\n]*|@Command\\(.*? class |\"\\s+\\+ \"", "");
+                    .replaceAll("(?s)/\\*\\*.*?\\*/| // [^\\n]*|@Command\\(.*? class |\"\\s+\\+ \"", "");
             command.matcher(code).results().forEach(match -> found.add(file.getFileName() + ": " + match.group()));
         }
 
