@@ -140,7 +140,7 @@ final class DashboardIT {
             assertThat(browser.text("rows")).contains("kept");
             browser.go(page(1) + "#/");
             Waiting.await("the findings", () -> browser.text("raised").startsWith("no-quorum on cluster"));
-            assertThat(browser.text("quotas")).contains(" of 128.0 KiB");
+            Waiting.await("the quota", () -> browser.text("quotas").contains(" of 128.0 KiB"));
             browser.picture("no-majority");
         } finally {
             nodes.start(2, 3);
