@@ -3,7 +3,9 @@ package io.balsa.sim.sets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.Admin;
+import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
+import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
@@ -56,7 +58,9 @@ final class SetOperator {
     static Optional<Set<NodeId>> votersOf(ShardedCluster cluster, String group) {
         return cluster.nodes().stream()
                 .flatMap(node -> node.inspection(group).stream())
-                .max(Comparator.comparingLong(replica -> replica.commitIndex()))
+                .max(Comparator.comparing(
+                        Inspection::last,
+                        Comparator.comparingLong(EntryId::term).thenComparingLong(EntryId::index)))
                 .map(replica -> new TreeSet<>(replica.configuration().voters()));
     }
 
