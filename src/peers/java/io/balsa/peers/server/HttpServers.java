@@ -98,8 +98,7 @@ abstract class HttpServers extends Servers {
     final void awaitCommit(Place place) throws IOException, InterruptedException {
         CountDownLatch committed = new CountDownLatch(1);
         for (long end = System.nanoTime() + Child.LIMIT.toNanos(); System.nanoTime() - end < 0; ) {
-            Future<?> unused =
-                    send(place, put("probe")).thenAccept(body -> body.ifPresent(any -> committed.countDown()));
+            Future<?> _ = send(place, put("probe")).thenAccept(body -> body.ifPresent(any -> committed.countDown()));
             if (committed.await(10, TimeUnit.MILLISECONDS)) {
                 return;
             }
