@@ -6,12 +6,12 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
+import io.balsa.it.fixture.LiveFolder;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,7 +24,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,12 +173,8 @@ final class OverwriteIT {
     }
 
     private static long bytes(Path data) throws IOException {
-        long bytes = 0;
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.toList()) {
-                bytes += file.toFile().length();
-            }
-        }
-        return bytes;
+        return LiveFolder.files(data).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 }

@@ -9,6 +9,7 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.Group;
 import io.balsa.it.fixture.HttpCaller;
+import io.balsa.it.fixture.LiveFolder;
 import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,11 +113,9 @@ final class PurgeIT {
     /** Leaves out the engine's native library, which is large. */
     private List<Path> filesWith(List<String> secrets) throws IOException {
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path file : all.filter(Files::isRegularFile)
-                    .filter(one -> !one.getParent().endsWith("lib"))
-                    .toList()) {
-                found.addAll(secrets.stream().anyMatch(contentOf(file)::contains) ? List.of(file) : List.of());
+        for (Path file : LiveFolder.files(folder)) {
+            if (!file.getParent().endsWith("lib") && secrets.stream().anyMatch(contentOf(file)::contains)) {
+                found.add(file);
             }
         }
         return found;

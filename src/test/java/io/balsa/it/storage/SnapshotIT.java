@@ -6,19 +6,18 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.KeyValueClient;
+import io.balsa.it.fixture.LiveFolder;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.protocol.reply.AdminReply.Status;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,10 +122,9 @@ final class SnapshotIT {
     }
 
     private static long logBytes(Path data) throws Exception {
-        try (Stream<Path> files = Files.walk(data)) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
+        return LiveFolder.files(data).stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 }
