@@ -121,9 +121,9 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     public record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
 
     /**
-     * Begins a new segment soon, so that a later {@link Compact} can drop all present entries.
+     * Begins a segment, so that a {@link Compact} can drop all present entries. Answered by {@link Local.SegmentBegun}.
      *
-     * @param purge the run that needs an unused file, and gets a {@link Local.PurgeStep} with the last index before it
+     * @param purge the run that needs an unused file; gets a {@link Local.PurgeStep} with the index before it instead
      */
     public record BeginSegment(Optional<Long> purge) implements Command {}
 
@@ -293,8 +293,9 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     private Behavior<Command> onPrepared(Prepared prepared) {
         onFlush();
         Optional<String> obstacle = prepared.obstacle().or(this::beginSegment);
-        prepared.purge()
-                .ifPresent(run -> raft.tell(new Local.PurgeStep(run, log.last().index(), obstacle)));
+        raft.tell(prepared.purge()
+                .<Local>map(run -> new Local.PurgeStep(run, log.last().index(), obstacle))
+                .orElseGet(Local.SegmentBegun::new));
         return this;
     }
 

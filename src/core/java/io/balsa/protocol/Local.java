@@ -58,6 +58,9 @@ public sealed interface Local extends RaftMessage {
      */
     record Compacted(EntryId base) implements Local {}
 
+    /** The log continues in a new segment, as an operator's snapshot needs it, unless the disk is full. */
+    record SegmentBegun() implements Local {}
+
     /** A snapshot of this server's own state is written and synced under a temporary name, and is not valid yet. */
     record SnapshotWritten(Snapshot snapshot) implements Local {}
 

@@ -139,6 +139,7 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(Local.SnapshotFailed.class, stay(failed -> compaction.onSnapshotFailed(failed.reason())))
                 .onMessage(Local.SnapshotRefused.class, stay(refused -> compaction.onSnapshotRefused(refused)))
                 .onMessage(Local.Compacted.class, stay(compacted -> node.log().onCompacted(compacted.base())))
+                .onMessage(Local.SegmentBegun.class, stay(_ -> compaction.onSegmentBegun()))
                 .onMessage(Local.ChunkTaken.class, this::ignore) // the snapshot is on disk and is used after a restart
                 .onMessage(Local.ChunkRead.class, this::ignore)
                 .onMessage(Local.Finding.class, stay(node.replica()::onFinding));

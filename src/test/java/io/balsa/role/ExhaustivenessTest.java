@@ -173,6 +173,7 @@ final class ExhaustivenessTest {
                 new Local.SnapshotFailed("why"),
                 new Local.SnapshotRefused("why", false),
                 new Local.Compacted(EntryId.NONE),
+                new Local.SegmentBegun(),
                 new AdminRequest.TriggerSnapshot(TARGET, 1, operator.getRef()),
                 new AdminRequest.GetBackup(TARGET, 1, operator.getRef(), 7, 0),
                 new AdminRequest.ListSnapshots(TARGET, 1, operator.getRef()));

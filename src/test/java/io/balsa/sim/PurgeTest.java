@@ -14,6 +14,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.disk.SimDisk;
+import io.balsa.sim.runtime.SimRuntime;
 import io.balsa.sim.server.SimEnvironment;
 import io.balsa.sim.server.Tuning;
 import io.balsa.sim.sets.SetRun;
@@ -212,6 +213,34 @@ final class PurgeTest {
         put(MAIN, "live", LIVE);
 
         snapshot(MAIN);
+
+        assertThat(ask(MAIN, AdminQuestion.Plain.SNAPSHOTS, AdminReply.Snapshots.class))
+                .extracting(AdminReply.Snapshots::firstIndex)
+                .containsExactly(first + 1, first + 1, first + 1);
+    }
+
+    /** A node fills the file for the next segment with zeros first, which can take longer than the snapshot. */
+    @Test
+    void writesThatFollowASnapshotOnRequestDoNotKeepTheLogThatItCovers() {
+        start(Duration.ofDays(1), false);
+        put(MAIN, KEY, VALUE);
+        long first = lastIndex(MAIN);
+        run(Duration.ofMillis(200));
+        SimRuntime runtime = cluster.environment().runtime();
+        cluster.nodes()
+                .forEach(node -> node.folder(MAIN).onForce(() -> {
+                    boolean isSpare = StackWalker.getInstance()
+                            .walk(calls ->
+                                    calls.anyMatch(call -> call.getMethodName().equals("prepareSpare")));
+                    runtime.stall(isSpare ? Duration.ofMillis(500).toNanos() : 0);
+                }));
+        ask(MAIN, AdminQuestion.Plain.TAKE_SNAPSHOT, AdminReply.SnapshotTaken.class);
+        await(() -> answers.size() == 3);
+        put(MAIN, "live", LIVE);
+        run(Duration.ofSeconds(5));
+
+        ask(MAIN, AdminQuestion.Plain.TAKE_SNAPSHOT, AdminReply.SnapshotTaken.class);
+        await(() -> answers.size() == 3);
 
         assertThat(ask(MAIN, AdminQuestion.Plain.SNAPSHOTS, AdminReply.Snapshots.class))
                 .extracting(AdminReply.Snapshots::firstIndex)

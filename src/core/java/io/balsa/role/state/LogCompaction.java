@@ -29,6 +29,7 @@ public final class LogCompaction {
     private final Node node;
     private final Workers workers;
     private final Settings.Snapshots limits;
+    private final List<AdminRequest.TriggerSnapshot> awaitingSegment = new ArrayList<>();
     private final List<AdminRequest.TriggerSnapshot> waiting = new ArrayList<>();
     private final List<Consumer<Optional<String>>> listeners = new ArrayList<>();
     private Optional<Snapshot> newest;
@@ -54,16 +55,29 @@ public final class LogCompaction {
     /** Takes a snapshot now. The operator is answered when it is valid, or with the reason why there is none. */
     public void trigger(AdminRequest.TriggerSnapshot request) {
         node.recorder().adminRequested(request, "snapshot");
-        if (waiting.size() >= MAX_WAITING) {
-            answer(request, Optional.of("too many requests are waiting"));
-            return;
+        if (awaitingSegment.contains(request)) {
+            return; // a repeated request
         }
-        waiting.removeIf(request::equals); // a repeated request
-        waiting.add(request);
-        if (!node.settings().replica().purgeWithin().isZero() && !node.hasLostFolder()) {
+        if (waiting.contains(request)) {
+            workers.applier().tell(new Applier.TakeSnapshot());
+        } else if (awaitingSegment.size() + waiting.size() >= MAX_WAITING) {
+            answer(request, Optional.of("too many requests are waiting"));
+        } else if (node.settings().replica().purgeWithin().isZero() || node.hasLostFolder()) {
+            waiting.add(request);
+            workers.applier().tell(new Applier.TakeSnapshot());
+        } else {
+            awaitingSegment.add(request);
             dropCoveredLog();
         }
-        workers.applier().tell(new Applier.TakeSnapshot());
+    }
+
+    /** The snapshot comes after the new segment, or later entries would keep the old one, which it covers. */
+    public void onSegmentBegun() {
+        if (!awaitingSegment.isEmpty()) {
+            waiting.addAll(awaitingSegment);
+            awaitingSegment.clear();
+            workers.applier().tell(new Applier.TakeSnapshot());
+        }
     }
 
     /**
