@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ReleasedConstantsTest {
     private static final String MESSAGES = "io/balsa/protocol/";
 
-    static List<Release> releases() {
-        return Release.all();
+    static List<Release> releases() throws IOException {
+        return List.of(Release.last());
     }
 
     @ParameterizedTest

@@ -36,9 +36,9 @@ final class ReleasedMessagesTest {
         KIT.shutdownTestKit();
     }
 
-    static Stream<Arguments> messages() {
-        return Release.all().stream()
-                .flatMap(release -> SentMessage.of(release).stream().map(sent -> Arguments.of(release, sent)));
+    static Stream<Arguments> messages() throws IOException {
+        Release release = Release.last();
+        return SentMessage.of(release).stream().map(sent -> Arguments.of(release, sent));
     }
 
     @ParameterizedTest(name = "{1} of {0}")

@@ -26,6 +26,10 @@ public record Release(Path folder) {
     /** The newest release without shards, histories, and the file that marks the end of a log. */
     public static final Release V1_0_0 = new Release(ALL.resolve("819ab8e"));
 
+    public static Release of(String commit) {
+        return new Release(ALL.resolve(commit));
+    }
+
     /** Returns all releases with which later versions must be compatible. */
     public static List<Release> all() {
         try (Stream<Path> folders = Files.list(ALL)) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.fail;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.balsa.cli.InProcessClient;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.kv.KvCommand;
@@ -19,12 +21,15 @@ import io.balsa.protocol.reply.ClientReply.Status;
 import io.balsa.protocol.reply.ClientReply.Submitted;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.CorruptionException;
+import io.balsa.storage.Disk;
+import io.balsa.storage.FileDisk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.offline.FolderCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +38,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -93,7 +99,42 @@ final class ReleasedDataTest {
                                 .contains(wanted.getString("text")));
     }
 
-    private static Storage open(Release release, SimDisk disk) {
+    static Stream<Arguments> backups() {
+        return Release.all().stream()
+                .filter(release -> release.formatLevel() != 2) // no release ends there
+                .flatMap(
+                        release -> Stream.of("log.backup", "snapshot.backup").map(name -> Arguments.of(release, name)));
+    }
+
+    @ParameterizedTest(name = "{1} of {0}")
+    @MethodSource("backups")
+    void aBackupIsRestoredWithEveryKey(Release release, String name, @TempDir Path folder) throws Exception {
+        release.unpack("backups.zip", folder);
+
+        InProcessClient.Ended ended = InProcessClient.run(
+                folder,
+                "backup",
+                "restore",
+                folder.resolve(name).toString(),
+                "--data=" + folder.resolve("data"),
+                "--node=node-1",
+                "--new-cluster-id=restored");
+
+        assertThat(ended.code()).as(ended.err()).isZero();
+        Map<String, String> expected = pairs(release);
+        release.expected()
+                .withFallback(ConfigFactory.parseString("session-keys = []"))
+                .getConfigList("session-keys")
+                .forEach(key -> expected.remove(key.getString("key")));
+        try (Storage storage = open(release, new FileDisk(folder.resolve("data/node-1/main")))) {
+            assertThat(beginnings(storage)).singleElement().satisfies(beginning -> {
+                assertThat(beginning.isPresent()).isEqualTo(name.startsWith("snapshot"));
+                assertThat(pairs(new RestoredStore(KIT, storage, beginning))).isEqualTo(expected);
+            });
+        }
+    }
+
+    private static Storage open(Release release, Disk disk) {
         try {
             return FolderCheck.open(disk);
         } catch (StorageException | CorruptionException | FolderRefusedException e) {
