@@ -49,7 +49,7 @@
     <!-- For the profile api. A module with public classes turns it on, and may name what is internal without the mark. -->
     <api.skip>true</api.skip>
     <api.internal/>
-    <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/14a5ccd</last.release>
+    <last.release>${maven.multiModuleProjectDirectory}/src/test/resources/released/d7d296a</last.release>
     <maven.compiler.release>25</maven.compiler.release>
     <skipTests>false</skipTests>
     <!-- Whether bin/cds.sh is left out. It pays off only in the profile all, whose tests start many processes. -->

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
-# Parts: platforms (Wine, other versions of Pekko, Scala 3, Spring Boot 3, proxies, the browser, older releases, and a
+# Parts: platforms (Wine, other versions of Pekko, Scala 3, Spring Boot 3, proxies, the browser, the last release, and a
 # short fuzzing), seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak),
 # rounds (long forms of other tests), spring (20 rounds with both versions of Boot), fuzz, long-run (real processes under
 # all faults, for LONG_RUN_MINUTES, by default 120 and then 60 with shards, from LONG_RUN_SEED), release (publishes the

@@ -40,6 +40,8 @@
           <sourceDirectories>
             <sourceDirectory>${maven.multiModuleProjectDirectory}/src</sourceDirectory>
           </sourceDirectories>
+          <!-- These fixtures are the programs that have written the data of the releases. -->
+          <excludes>test/resources/programs/**</excludes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
           <consoleOutput>true</consoleOutput>

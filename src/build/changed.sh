@@ -38,8 +38,6 @@ compile() {
 }
 
 compile_all() {
-    # JarVersions takes a Connection without it in the same folder for that of an old release.
-    case $* in */client/Connection.java*) set -- "$@" $(find $sources -name JarVersions.java) ;; esac
     compile classes $(printf '%s\n' "$@" | grep -v '^src/test/' | sort -u)
     compile test-classes $(printf '%s\n' "$@" | grep '^src/test/' | sort -u)
 }

@@ -187,20 +187,11 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * and keeps the session alive.
      *
      * @param timeToLive the cluster shortens it to its {@code raft.session.expire-after}
-     * @return the session, and how long it lives. Fails with a {@link RefusedException} while a node of the cluster is
-     *     too old
+     * @return the session, and how long it lives.
      */
     @LowLevel
     public CompletionStage<ClientReply.SessionOpened> openSession(Duration timeToLive) {
-        return runtime.beginForProgram(() -> runtime.<ClientReply.SessionOpened>sendDirect(
-                        answer -> transport.openKept(timeToLive, answer))
-                .thenApply(opened -> {
-                    if (opened.expireAfterMillis().isEmpty()) {
-                        closeSession(opened.session()); // it would live as long as sessions can
-                        throw RefusedException.tooOld();
-                    }
-                    return opened;
-                }));
+        return runtime.sendHarmless(answer -> transport.openKept(timeToLive, answer));
     }
 
     /** Closes a session. Succeeds even if there is no such session. */

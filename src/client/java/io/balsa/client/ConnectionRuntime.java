@@ -49,7 +49,6 @@ public final class ConnectionRuntime {
     private final Connection connection;
     private final Connection direct;
     private final Map<String, PerShard<Connection>> sets = new ConcurrentHashMap<>();
-    private final NamedMachineCheck namedMachines;
 
     private ConnectionRuntime(
             RequestQueue requestQueue,
@@ -70,7 +69,6 @@ public final class ConnectionRuntime {
                 callbacks.<Executor>map(thread -> thread::execute).orElse(Runnable::run));
         this.connection = new Connection(this);
         this.direct = callbacks.isEmpty() ? connection : newConnection(shared, Optional.empty());
-        this.namedMachines = new NamedMachineCheck(connection);
     }
 
     /** Returns a connection for a program. Its requests fail when the transport ends. */
@@ -139,10 +137,6 @@ public final class ConnectionRuntime {
 
     /** Does the same for a command, with one future instead of three. */
     CompletionStage<Applied> submitForProgram(byte[] command) {
-        if (namedMachines().isUnderWay()) { // this command must not overtake one for a named machine
-            return beginForProgram(
-                    () -> namedMachines().awaitTurn(command.length).thenCompose(turn -> requestQueue.submit(command)));
-        }
         return callbacks.isEmpty() || callbacks.get().isFull()
                 ? beginForProgram(() -> requestQueue().submit(command))
                 : callbacks.get().submit(requestQueue(), command);
@@ -342,16 +336,6 @@ public final class ConnectionRuntime {
         return servers()
                 .thenCompose(servers -> Survey.take(
                         new ConnectionNodeAdmin(direct)::status, servers, timeouts, direct.runtime().timers));
-    }
-
-    /** Fails with a {@link RefusedException} unless all nodes know named machines. */
-    public CompletionStage<Void> requireNamedMachines() {
-        return namedMachines.send(0, supported -> CompletableFuture.completedFuture(null));
-    }
-
-    /** Returns the check that all requests for named machines pass. Its stages complete on the client's thread. */
-    NamedMachineCheck namedMachines() {
-        return direct.runtime().namedMachines;
     }
 
     /**

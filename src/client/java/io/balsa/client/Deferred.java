@@ -25,7 +25,7 @@ public final class Deferred<T> {
     private final Supplier<CompletionStage<T>> fetch;
     private List<Waiting<T, ?>> waiting = new ArrayList<>();
     private long waitingBytes;
-    private volatile boolean isFetching;
+    private boolean isFetching;
 
     /** Null until it is fetched, and all requests that have waited are sent. */
     private volatile T value;
@@ -67,11 +67,6 @@ public final class Deferred<T> {
 
     public Optional<T> known() {
         return Optional.ofNullable(value);
-    }
-
-    /** Returns whether requests wait for the value. */
-    boolean isFetching() {
-        return value == null && isFetching;
     }
 
     /** Does {@link #send(int, Function)} for a small request. */

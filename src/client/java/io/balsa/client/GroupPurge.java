@@ -95,7 +95,7 @@ final class GroupPurge {
 
     private static boolean canPurge(Status status) {
         return status.formats()
-                .filter(levels -> levels.newest() >= FormatLevel.EIGHTH)
+                .filter(levels -> levels.newest() > FormatLevel.FLOOR)
                 .isPresent();
     }
 

@@ -29,27 +29,26 @@ public final class MachineClient implements BalsaClient {
     @Override
     public CompletionStage<Applied> submit(byte[] command) {
         byte[] addressed = MachineAddress.put(name, command);
-        // A kept session needs no check for named machines: a cluster that has opened one supports them.
         return session.map(kept -> kept.submit(addressed).thenApply(this::known))
-                .orElseGet(() -> request(
-                        command, direct -> direct.runtime().requestQueue().submit(addressed)));
+                .orElseGet(
+                        () -> request(direct -> direct.runtime().requestQueue().submit(addressed)));
     }
 
     /**
      * Applies a command at most once for this session and sequence; see {@link Connection#submit(long, long, byte[])}.
      */
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
-        return request(command, direct -> direct.submit(session, sequence, MachineAddress.put(name, command)));
+        return request(direct -> direct.submit(session, sequence, MachineAddress.put(name, command)));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
-        return request(query, direct -> direct.read(MachineAddress.put(name, query), consistency));
+        return request(direct -> direct.read(MachineAddress.put(name, query), consistency));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Duration maxAge) {
-        return request(query, direct -> direct.read(MachineAddress.put(name, query), maxAge));
+        return request(direct -> direct.read(MachineAddress.put(name, query), maxAge));
     }
 
     /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
@@ -60,7 +59,7 @@ public final class MachineClient implements BalsaClient {
 
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
-        return request(query, direct -> direct.await(MachineAddress.put(name, query), wait));
+        return request(direct -> direct.await(MachineAddress.put(name, query), wait));
     }
 
     /** Does {@link #await} with the weaker promises of {@link Transport#follow}. */
@@ -69,7 +68,6 @@ public final class MachineClient implements BalsaClient {
         byte[] addressed = MachineAddress.put(name, query);
         ConnectionRuntime runtime = connection.runtime().direct().runtime();
         return request(
-                query,
                 direct -> runtime.sendHarmless(answer -> runtime.transport().follow(addressed, wait, answer)));
     }
 
@@ -94,10 +92,9 @@ public final class MachineClient implements BalsaClient {
         return connection;
     }
 
-    private CompletionStage<Applied> request(byte[] content, Function<Connection, CompletionStage<Applied>> request) {
+    private CompletionStage<Applied> request(Function<Connection, CompletionStage<Applied>> request) {
         ConnectionRuntime runtime = connection.runtime();
-        return runtime.beginForProgram(
-                () -> runtime.namedMachines().send(content.length, request).thenApply(this::known));
+        return runtime.beginForProgram(() -> request.apply(runtime.direct()).thenApply(this::known));
     }
 
     private Applied known(Applied answer) {

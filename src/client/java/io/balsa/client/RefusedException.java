@@ -17,13 +17,11 @@ public final class RefusedException extends RuntimeException {
         this.refusal = refusal;
     }
 
-    /** Returns the refusal of a request that needs a newer format level. */
-    @InternalApi
-    public static RefusedException tooOld() {
+    /** Returns the refusal of a cluster whose leader writes an older format than this client needs. */
+    static RefusedException tooOld() {
         return new RefusedException(
                 Outcome.Refusal.UNSUPPORTED,
-                "a node of the cluster is too old for this, has never run, or holds back the format of the others:"
-                        + " start and upgrade all nodes, and remove raft.format-level from their configuration");
+                "the leader writes a format that is too old for this client: upgrade the nodes to this version");
     }
 
     /** Returns the refusal of a key or a lock whose tag belongs to another shard. */

@@ -208,9 +208,6 @@ public final class ReplicaAdmin {
     }
 
     private CompletionStage<Begun> ask(Status node, Collection<Status> answers, AdminQuestion request) {
-        if (node.replica().isEmpty()) {
-            throw Admin.refused(node.node() + " runs a version that is too old for this request; upgrade all nodes");
-        }
         String address = ClusterStatus.of(answers)
                 .member(node.node())
                 .orElseThrow(() -> new UnavailableException(node.node() + " is leaving the cluster"))

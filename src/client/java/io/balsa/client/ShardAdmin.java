@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import io.balsa.InternalApi;
 import io.balsa.client.AdminFailure.Kind;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.MoveShards;
@@ -87,11 +86,6 @@ public record ShardAdmin(GroupAccess main) {
             String leader = answers.leaderAddress();
             if (question instanceof MoveShards) {
                 withShards(answers);
-            } else if (answers.newest()
-                    .formats()
-                    .filter(levels -> levels.cluster() >= FormatLevel.SIXTH)
-                    .isEmpty()) {
-                throw new AdminFailure(Kind.REFUSED, "removing a set needs format level 6", "upgrade all nodes first");
             }
             return unknown("the leader has not confirmed the plan in time")
                     .unlessAnswered(main.nodes().ask(leader, question, AdminReply.class));

@@ -21,31 +21,24 @@ import java.util.jar.Manifest;
  * Refuses a class path on which two jars have the client's classes in different versions (decision 43). The JVM would
  * take each class from the first jar that has it, and so mix the versions.
  *
- * <p>This class uses only the JDK, because any other class may come from the other version. Its name is a format: a
- * jar without it is of a release before this check, whatever its manifest says.
+ * <p>This class uses only the JDK, because any other class may come from the other version.
  */
 @InternalApi
 public final class JarVersions {
     /** Every version of {@code balsa-client} and {@code balsa-core} has it. */
     private static final String CLIENT = "io/balsa/client/Connection.class";
 
-    private static final String CHECK = "io/balsa/config/JarVersions.class";
-
     private static volatile boolean checked;
 
     /** A jar or folder with the client's classes. A folder has no version, nor has the single jar of a program. */
-    private record Copy(String location, boolean hasCheck, Optional<String> version) {
+    private record Copy(String location, Optional<String> version) {
         boolean differsFrom(Copy other) {
-            return hasCheck != other.hasCheck
-                    || (version.isPresent() && other.version.isPresent() && !version.equals(other.version));
+            return version.isPresent() && other.version.isPresent() && !version.equals(other.version);
         }
 
         @Override
         public String toString() {
-            String what = hasCheck
-                    ? version.orElse("one without a number")
-                    : "an earlier release" + version.map(" of "::concat).orElse("");
-            return what + " in " + location.replaceAll("^(jar:)?(file:)?|!?/$", "");
+            return version.orElseThrow() + " in " + location.replaceAll("^(jar:)?(file:)?|!?/$", "");
         }
     }
 
@@ -70,13 +63,10 @@ public final class JarVersions {
         if (locations.size() < 2) {
             return;
         }
-        Set<String> withCheck = find(loader, CHECK).keySet();
         Map<String, URL> manifests = find(loader, JarFile.MANIFEST_NAME);
         List<Copy> copies = locations.stream()
                 .map(location -> new Copy(
-                        location,
-                        withCheck.contains(location),
-                        Optional.ofNullable(manifests.get(location)).flatMap(JarVersions::version)))
+                        location, Optional.ofNullable(manifests.get(location)).flatMap(JarVersions::version)))
                 .toList();
         for (Copy copy : copies) {
             Optional<Copy> other = copies.stream().filter(copy::differsFrom).findFirst();

@@ -31,7 +31,7 @@ final class ChangePages {
     CompletionStage<ExpiringChanges> read(
             KvQuery.ChangesInGeneration query, LargePages size, Predicate<byte[]> needsTtl) {
         if (!hasLargePages) {
-            return query.ask(group::ask)
+            return group.ask(query.encode())
                     .thenCompose(answer -> withExpiries(Watch.changes(KeyClient.checked(answer)), needsTtl));
         }
         return LargePages.askIfPossible(new KvQuery.ChangesWithExpiry(query, size.maxBytes()), group::ask)

@@ -63,7 +63,7 @@ public final class ConsistentScan {
      *
      * @param startsOver whether the caller must discard all earlier parts
      * @param corrections they replace earlier corrections of their keys, and the pairs of all parts, even later ones
-     * @param knowsExpiries false if the cluster is too old to say when these pairs expire
+     * @param knowsExpiries false unless the scan has asked when these pairs expire
      */
     public record Part(
             boolean startsOver,

@@ -1,6 +1,5 @@
 package io.balsa.coordination;
 
-import io.balsa.client.RefusedException;
 import io.balsa.coordination.ChangeFeeds.Place;
 import io.balsa.coordination.ConsistentScan.Correction;
 import io.balsa.coordination.ConsistentScan.Purpose;
@@ -82,12 +81,8 @@ final class GroupScan {
     }
 
     private CompletionStage<Place> present() {
-        return PRESENT.query(prefix, 1).ask(group::ask).thenApply(answer -> {
-            if (Decoding.trusted(() -> KvReply.decode(answer.reply())).status() == KvReply.Status.MALFORMED) {
-                throw RefusedException.tooOld();
-            }
-            return new Place(Watch.changes(KeyClient.checked(answer)));
-        });
+        return group.ask(PRESENT.query(prefix, 1).encode())
+                .thenApply(answer -> new Place(Watch.changes(KeyClient.checked(answer))));
     }
 
     private CompletionStage<Listing> page(KvQuery.Scan scan) {

@@ -9,7 +9,6 @@ import io.balsa.kv.KeyRouting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.model.FormatLevel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -53,28 +52,7 @@ final class KeyClient {
                                 .send(
                                         encoded.length,
                                         all -> all.ofName(key).keys().submit(encoded)))
-                .map(applied -> {
-                    if (isTooNew(command, applied)) {
-                        throw RefusedException.tooOld();
-                    }
-                    return checked(applied);
-                });
-    }
-
-    /** The machine has one status for a command that it does not know yet, and for one with an empty key. */
-    private static boolean isTooNew(KvCommand command, Applied applied) {
-        if (KvCommand.Kind.levelOf(command) < FormatLevel.FIFTH) {
-            return false;
-        }
-        KvReply reply = Decoding.trusted(() -> KvReply.decode(applied.reply()));
-        return reply.status() == KvReply.Status.MALFORMED && !reply.isOfForeignTag() && !hasEmptyKey(command);
-    }
-
-    private static boolean hasEmptyKey(KvCommand command) {
-        return command instanceof KvCommand.Transaction transaction
-                ? transaction.writes().stream().anyMatch(KeyClient::hasEmptyKey)
-                        || transaction.conditions().stream().anyMatch(condition -> condition.key().length == 0)
-                : command.key().length == 0;
+                .map(KeyClient::checked);
     }
 
     /** Submits a command in the session of this process, so that the value can end with it. */
@@ -133,9 +111,7 @@ final class KeyClient {
 
     /** Asks, and waits for a change. The answer has the last index that was applied to the queried state. */
     static CompletionStage<Applied> await(Context.Group group, KvQuery query, Duration wait) {
-        return query instanceof KvQuery.ChangesInGeneration changes
-                ? changes.ask(bytes -> group.keys().await(bytes, wait))
-                : group.keys().await(query.encode(), wait);
+        return group.keys().await(query.encode(), wait);
     }
 
     /**
@@ -156,7 +132,7 @@ final class KeyClient {
 
     private static CompletionStage<Applied> follow(
             Context.Group group, KvQuery.ChangesInGeneration query, Duration wait) {
-        return query.ask(asked -> group.keys().follow(asked, wait));
+        return group.keys().follow(query.encode(), wait);
     }
 
     ChangeFeeds feedsOf(Context.Group shard) {

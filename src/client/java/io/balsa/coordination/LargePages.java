@@ -32,18 +32,19 @@ public record LargePages(int maxBytes) {
     }
 
     /**
-     * Reads one page. It has the usual size if the cluster is below format level 7, or its messages are too small.
+     * Reads one page. It has the usual size if the messages of the cluster are too small.
      *
      * @param scan a {@link KvQuery.Scan} or a {@link KvQuery.ScanWithExpiry}
      * @param send sends an encoded query to the key-value machine
      */
     public CompletionStage<Applied> ask(KvQuery scan, Function<byte[], CompletionStage<Applied>> send) {
         if (maxBytes == KvQuery.Scan.MAX_BYTES) {
-            return askUsual(scan, send);
+            return send.apply(scan.encode());
         }
         return askIfPossible(new KvQuery.Sized(scan, maxBytes), send)
-                .thenCompose(answer ->
-                        answer.isPresent() ? CompletableFuture.completedFuture(answer.get()) : askUsual(scan, send));
+                .thenCompose(answer -> answer.isPresent()
+                        ? CompletableFuture.completedFuture(answer.get())
+                        : send.apply(scan.encode()));
     }
 
     /** Returns no answer if the cluster does not know the query, or its messages are too small for the reply. */
@@ -54,10 +55,6 @@ public record LargePages(int maxBytes) {
                 .exceptionallyCompose(failure -> isTooLarge(Waits.causeOf(failure))
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(failure));
-    }
-
-    private static CompletionStage<Applied> askUsual(KvQuery scan, Function<byte[], CompletionStage<Applied>> send) {
-        return scan instanceof KvQuery.ScanWithExpiry listing ? listing.ask(send) : send.apply(scan.encode());
     }
 
     private static boolean isUnderstood(Applied answer) {

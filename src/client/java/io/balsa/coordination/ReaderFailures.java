@@ -67,12 +67,11 @@ final class ReaderFailures {
         return CompletableFuture.completedFuture(isFirst);
     }
 
-    /** Also true when the cluster does not answer, and when it is new and one of its nodes has never run. */
+    /** Also true when the cluster does not answer. */
     private CompletionStage<Boolean> isUpgrading() {
         return connection
-                .runtime()
-                .requireNamedMachines()
-                .thenCompose(known -> connection.admin().status())
+                .admin()
+                .status()
                 .thenApply(ReaderFailures::hasNewerCode)
                 .exceptionally(unknown -> true);
     }

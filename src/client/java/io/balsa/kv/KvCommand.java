@@ -4,9 +4,10 @@ import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A command that changes the key-value machine. It is encoded as the version of the format, the kind, and the
@@ -80,8 +81,6 @@ public sealed interface KvCommand {
      * {@link PutExpiring}, {@link CompareAndSet} or {@link Delete} of the key replaces the value together with its
      * expiry; an {@link Increment} and a {@link PutKeepingExpiry} keep the expiry.
      *
-     * <p>Known from format level 3 on; {@code MALFORMED} before.
-     *
      * @param ttlMillis how long the value stays, in milliseconds of log time; 0 to remove it when the session of this
      *     command ends. {@code MALFORMED} when it is negative, or 0 for a command without session
      */
@@ -96,8 +95,6 @@ public sealed interface KvCommand {
      * Replaces a value, which ends when the present one would have: at the same time, with the same session, or never.
      * Answered with {@link KvReply.Written}, or with {@code NOT_FOUND} when the key has no value, so that a key which
      * has just expired does not come back for ever.
-     *
-     * <p>Known from format level 5 on; {@code MALFORMED} before.
      */
     record PutKeepingExpiry(byte[] key, byte[] value) implements KvCommand {
         /** Returns the command that does this only if the present value is as expected; else {@code MISMATCH}. */
@@ -114,8 +111,6 @@ public sealed interface KvCommand {
     /**
      * Does several writes at one index if all conditions hold. Answered with {@link KvReply.Written}; or with {@code
      * MISMATCH}, and then it has changed nothing.
-     *
-     * <p>Known from format level 3 on; {@code MALFORMED} before.
      *
      * @param conditions at most {@link #MAX_PARTS}
      * @param writes at most {@link #MAX_PARTS}, done in this order. Each one is a {@link Put}, a {@link PutExpiring},
@@ -179,29 +174,29 @@ public sealed interface KvCommand {
 
     /**
      * The table of commands; not for programs. Code that treats commands differently switches over this enum without a
-     * default, so the compiler shows where a new one is missing. A released number or level never changes.
+     * default, so the compiler shows where a new one is missing. A released number or rule never changes.
      */
     @InternalApi
     enum Kind {
-        PUT(1, FormatLevel.FIRST, "put", Put.class),
-        DELETE(2, FormatLevel.FIRST, "del", Delete.class),
-        COMPARE_AND_SET(3, FormatLevel.FIRST, "cas", CompareAndSet.class),
-        INCREMENT(4, FormatLevel.FIRST, "incr", Increment.class),
-        APPEND(5, FormatLevel.FIRST, "append", Append.class),
-        PUT_EXPIRING(6, FormatLevel.THIRD, "put", PutExpiring.class),
-        TRANSACTION(7, FormatLevel.THIRD, "txn", Transaction.class),
-        PUT_KEEPING_EXPIRY(8, FormatLevel.FIFTH, "put", PutKeepingExpiry.class);
+        PUT(1, _ -> true, "put", Put.class),
+        DELETE(2, _ -> true, "del", Delete.class),
+        COMPARE_AND_SET(3, _ -> true, "cas", CompareAndSet.class),
+        INCREMENT(4, _ -> true, "incr", Increment.class),
+        APPEND(5, _ -> true, "append", Append.class),
+        PUT_EXPIRING(6, Rules::hasExpiries, "put", PutExpiring.class),
+        TRANSACTION(7, Rules::hasExpiries, "txn", Transaction.class),
+        PUT_KEEPING_EXPIRY(8, Rules::keepsExpiries, "put", PutKeepingExpiry.class);
 
         private static final Kind[] ALL = values();
 
         private final int number;
-        private final int level;
+        private final Predicate<Rules> isKnown;
         private final String verb;
         private final Class<? extends KvCommand> type;
 
-        Kind(int number, int level, String verb, Class<? extends KvCommand> type) {
+        Kind(int number, Predicate<Rules> isKnown, String verb, Class<? extends KvCommand> type) {
             this.number = number;
-            this.level = level;
+            this.isKnown = isKnown;
             this.verb = verb;
             this.type = type;
         }
@@ -215,20 +210,11 @@ public sealed interface KvCommand {
             throw new IllegalStateException("KvCommand.Kind has no constant for " + command.getClass());
         }
 
-        /** Returns the first format level at which the machine knows a command and all its parts. */
-        public static int levelOf(KvCommand command) {
-            int level = of(command).level;
-            if (command instanceof Transaction transaction) {
-                for (KvCommand write : transaction.writes()) {
-                    level = Math.max(level, of(write).level);
-                }
-            }
-            return level;
-        }
-
-        /** Returns the first format level at which the machine applies the command. */
-        public int level() {
-            return level;
+        /** Returns whether the machine knows a command and all its parts under these rules. */
+        public static boolean isKnown(KvCommand command, Rules rules) {
+            return of(command).isKnown.test(rules)
+                    && (!(command instanceof Transaction transaction)
+                            || transaction.writes().stream().allMatch(write -> isKnown(write, rules)));
         }
 
         /** Returns the name of the command on the command line, in the field {@code op} of HTTP, and in listed logs. */

@@ -1,18 +1,11 @@
 package io.balsa.kv;
 
-import io.balsa.Applied;
 import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
-import io.balsa.model.FormatLevel;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** A query to the key-value machine, which changes nothing. It is encoded like a {@link KvCommand}. */
 @LowLevel
@@ -71,41 +64,11 @@ public sealed interface KvQuery {
     /**
      * Reads pairs as a {@link Scan} does, and when they expire. Answered with a {@link KvReply.Listing}.
      *
-     * <p>Known from format level 5 on; {@code MALFORMED} before.
-     *
      * @param maxValueBytes longer values are cut to this size; {@link #WHOLE} cuts none
      */
     record ScanWithExpiry(Scan scan, int maxValueBytes) implements KvQuery {
         /** The size to which no value is cut. */
         public static final int WHOLE = Integer.MAX_VALUE;
-
-        /**
-         * Sends this query. A cluster below format level 5 refuses it, and then gets the {@link Scan}. Its page is
-         * returned as a listing that does not know the expiries.
-         *
-         * @param send sends an encoded query to the key-value machine
-         */
-        @InternalApi
-        public CompletionStage<Applied> ask(Function<byte[], CompletionStage<Applied>> send) {
-            return send.apply(encode())
-                    .thenCompose(answer -> Arrays.equals(answer.reply(), KvReply.bytes(KvReply.Status.MALFORMED))
-                            ? send.apply(scan.encode()).thenApply(this::asListing)
-                            : CompletableFuture.completedFuture(answer));
-        }
-
-        /** An answer that is no page stays as it is, so that the caller reports it. */
-        private Applied asListing(Applied answer) {
-            try {
-                KvReply.Page page = KvReply.decode(answer.reply()).page();
-                List<KvReply.Listed> pairs = page.pairs().stream()
-                        .map(pair -> KvReply.Listed.of(pair, maxValueBytes, OptionalLong.empty()))
-                        .toList();
-                KvReply listing = KvReply.ofListing(new KvReply.Listing(pairs, page.next(), false));
-                return new Applied(answer.index(), listing.encode());
-            } catch (MalformedException noPage) {
-                return answer;
-            }
-        }
 
         @Override
         public byte[] encode() {
@@ -117,8 +80,6 @@ public sealed interface KvQuery {
 
     /**
      * Does a {@link Scan} or a {@link ScanWithExpiry} with another size of the page, and is answered like that.
-     *
-     * <p>Known from format level 7 on; {@code MALFORMED} before.
      *
      * @param maxBytes largest size of the page, unless a single pair is larger; at most {@link #MAX_BYTES} counts
      */
@@ -146,8 +107,6 @@ public sealed interface KvQuery {
     /**
      * Reads the changes of a key, in their order. Answered with {@link KvReply.Changes}. A client that sends it with a
      * time to wait gets the answer when there is such a change.
-     *
-     * <p>Known from format level 3 on; {@code MALFORMED} before.
      *
      * @param key the key, or the beginning of the keys, which may be empty
      * @param prefix whether to read the changes of all keys that begin with {@code key}
@@ -191,19 +150,6 @@ public sealed interface KvQuery {
         /** The generation of a client that has had no reply yet. */
         public static final long ANY = -1;
 
-        /**
-         * Sends this query. A cluster below format level 4 refuses it, and then gets the query that it knows.
-         *
-         * @param send sends an encoded query to the key-value machine
-         */
-        @InternalApi
-        public CompletionStage<Applied> ask(Function<byte[], CompletionStage<Applied>> send) {
-            return send.apply(encode())
-                    .thenCompose(answer -> Arrays.equals(answer.reply(), KvReply.bytes(KvReply.Status.MALFORMED))
-                            ? send.apply((fits(0) ? changes : changes.present()).encode())
-                            : CompletableFuture.completedFuture(answer));
-        }
-
         boolean fits(long present) {
             return generation == ANY || generation == present;
         }
@@ -242,23 +188,21 @@ public sealed interface KvQuery {
     /** The table of queries, as {@link KvCommand.Kind} is that of commands; not for programs. */
     @InternalApi
     enum Kind {
-        GET(16, FormatLevel.FIRST, Get.class),
-        SCAN(17, FormatLevel.FIRST, Scan.class),
-        CHANGES(18, FormatLevel.THIRD, Changes.class),
-        CHANGES_IN_GENERATION(19, FormatLevel.FOURTH, ChangesInGeneration.class),
-        SCAN_WITH_EXPIRY(20, FormatLevel.FIFTH, ScanWithExpiry.class),
-        SIZED(21, FormatLevel.SEVENTH, Sized.class),
-        CHANGES_WITH_EXPIRY(22, FormatLevel.EIGHTH, ChangesWithExpiry.class);
+        GET(16, Get.class),
+        SCAN(17, Scan.class),
+        CHANGES(18, Changes.class),
+        CHANGES_IN_GENERATION(19, ChangesInGeneration.class),
+        SCAN_WITH_EXPIRY(20, ScanWithExpiry.class),
+        SIZED(21, Sized.class),
+        CHANGES_WITH_EXPIRY(22, ChangesWithExpiry.class);
 
         private static final Kind[] ALL = values();
 
         private final int number;
-        private final int level;
         private final Class<? extends KvQuery> type;
 
-        Kind(int number, int level, Class<? extends KvQuery> type) {
+        Kind(int number, Class<? extends KvQuery> type) {
             this.number = number;
-            this.level = level;
             this.type = type;
         }
 
@@ -269,11 +213,6 @@ public sealed interface KvQuery {
                 }
             }
             throw new IllegalStateException("KvQuery.Kind has no constant for " + query.getClass());
-        }
-
-        /** Returns the first format level at which the machine answers the query. */
-        int level() {
-            return level;
         }
 
         private ByteWriter begin() {

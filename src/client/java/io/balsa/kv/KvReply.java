@@ -110,7 +110,7 @@ public record KvReply(Status status, byte[] body) {
      * A part of the pairs that a {@link KvQuery.ScanWithExpiry} has asked for.
      *
      * @param next as in a {@link Page}
-     * @param knowsExpiries false when the cluster is below format level 5: then all pairs seem to stay
+     * @param knowsExpiries false for the page of a plain scan: then all pairs seem to stay
      */
     public record Listing(List<Listed> pairs, Optional<byte[]> next, boolean knowsExpiries) {}
 

@@ -7,7 +7,6 @@ import java.util.Arrays;
 
 /**
  * Marks a typed query that a client sends to all shards of a set, so that each answers it whatever its routing key is.
- * A node before 1.3.0 does not know the mark, and does not need it.
  */
 @InternalApi
 public final class AllShardsQuery {

@@ -149,7 +149,13 @@ public record Configuration(
         return new Configuration(members, voters, outgoing, leaving, storageIds, level, decisions);
     }
 
-    /** The same configuration with other decisions. They need format level 4. */
+    /** Returns what the entries after this configuration mean. */
+    @InternalApi
+    public FormatLevel.Rules rules() {
+        return new FormatLevel.Rules(formatLevel);
+    }
+
+    /** The same configuration with other decisions. */
     public Configuration with(Decisions others) {
         return new Configuration(members, voters, outgoing, leaving, storageIds, formatLevel, others);
     }

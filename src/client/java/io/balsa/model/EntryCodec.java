@@ -241,10 +241,10 @@ final class EntryCodec {
             writeText(node.name(), out);
             out.putLong(storage);
         });
-        if (configuration.formatLevel() > FormatLevel.FIRST) {
+        if (configuration.rules().namesLevel()) {
             writeNumber(configuration.formatLevel(), out);
         }
-        if (configuration.formatLevel() >= FormatLevel.FOURTH) {
+        if (configuration.rules().hasDecisions()) {
             writeDecisions(configuration.decisions(), out);
         }
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
  *     that the server has lost its votes and acknowledgements
  * @param pass a random token that the receiver gave to the sender alone, over a link on which it had seen the sender's
  *     certificate; 0 for none
- * @param history of the sender's log; versions below format level 5 do not send it
+ * @param history of the sender's log; missing only from a release that is refused
  */
 @InternalApi
 public record Sender(

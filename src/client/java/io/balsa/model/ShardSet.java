@@ -22,9 +22,6 @@ public record ShardSet(String name, int count, int replicas) {
     /** The most shards of all sets of a cluster together. */
     public static final int MAX_SHARDS = 256;
 
-    /** The same below format level 6. */
-    public static final int MAX_AT_FIFTH_LEVEL = 100;
-
     private static final Pattern GROUP = Pattern.compile("[a-z][a-z0-9-]*-[12]?\\d{1,2}");
 
     /** @throws IllegalArgumentException when a value is out of its range */
@@ -93,16 +90,6 @@ public record ShardSet(String name, int count, int replicas) {
     /** Whether a group has a name that a shard could have. */
     public static boolean mayBeShard(String group) {
         return GROUP.matcher(group).matches();
-    }
-
-    /** Whether the nodes and clients of 1.1.0 would fail on any message or entry in which they find this set. */
-    public boolean needsSixthLevel() {
-        return count > MAX_AT_FIFTH_LEVEL;
-    }
-
-    /** Returns what such a client is told. Its tools must not take the main group for the whole cluster. */
-    public ShardSet forFifthLevel() {
-        return needsSixthLevel() ? new ShardSet("upgrade-this-client", 1, replicas) : this;
     }
 
     /** Returns the names of all groups, in the order of the shards. */

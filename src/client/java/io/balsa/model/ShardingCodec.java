@@ -13,6 +13,9 @@ import java.util.function.Function;
 final class ShardingCodec {
     private static final int NUMBER = EntryCodec.MAX_VARINT_BYTES;
 
+    /** The most shards of a set whose layout is stored in the first list. */
+    private static final int SMALL_SET = 100;
+
     private ShardingCodec() {}
 
     /** An upper bound of the encoded size. */
@@ -48,27 +51,23 @@ final class ShardingCodec {
                         .sum();
     }
 
-    /** Leaves out the removed sets and the {@link #laterLayouts}, which follow all that format level 5 has. */
+    /** Leaves out the removed sets and the {@link #laterLayouts}, which are stored at the end of the entry. */
     static void write(Sharding sharding, ByteBuffer out) {
         writeList(
-                sharding.layouts().stream()
-                        .takeWhile(ShardingCodec::isOfFifthLevel)
-                        .toList(),
+                sharding.layouts().stream().takeWhile(ShardingCodec::isSmall).toList(),
                 ShardingCodec::writeLayout,
                 out);
         writeList(sharding.drained(), ShardingCodec::writeNode, out);
         writeList(sharding.order().stream().toList(), ShardingCodec::writeOrder, out);
     }
 
-    /** Returns the layouts from the first one on that a client of 1.1.0 would fail on when it reads the log. */
+    /** Returns the layouts from the first large set on, which are stored at the end of the entry. */
     static List<ShardLayout> laterLayouts(Sharding sharding) {
-        return sharding.layouts().stream()
-                .dropWhile(ShardingCodec::isOfFifthLevel)
-                .toList();
+        return sharding.layouts().stream().dropWhile(ShardingCodec::isSmall).toList();
     }
 
-    private static boolean isOfFifthLevel(ShardLayout layout) {
-        return !layout.set().needsSixthLevel();
+    private static boolean isSmall(ShardLayout layout) {
+        return layout.set().count() <= SMALL_SET;
     }
 
     static Sharding read(ByteBuffer in) {

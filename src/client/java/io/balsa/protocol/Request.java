@@ -41,7 +41,7 @@ public sealed interface Request {
      * Queries of the same consistency.
      *
      * @param anyServer whether a server that does not lead may answer
-     * @param marksAllShards whether the client uses {@link io.balsa.model.AllShardsQuery}; false before 1.3.0
+     * @param marksAllShards false only for a client before 1.3.0, which is refused
      */
     record Query(
             Consistency consistency,

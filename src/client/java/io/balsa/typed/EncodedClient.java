@@ -9,7 +9,6 @@ import io.balsa.client.MachineClient;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Timers;
 import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.model.AllShardsQuery;
 import io.balsa.typed.protocol.Explanation;
 import io.balsa.typed.protocol.StashReply;
 import io.balsa.typed.protocol.WaitingQuery;
@@ -104,7 +103,7 @@ public final class EncodedClient {
 
     /**
      * Passes an answer on, but fails with a {@link RefusedException} if a shard has refused the request for its routing
-     * key. That refusal has the bytes of any other, which older clients know too, so the shard is asked for the reason.
+     * key. That refusal has the bytes of any other, so the shard is asked for the reason.
      */
     CompletionStage<Applied> unlessWrongShard(boolean isCommand, byte[] request, Applied answer) {
         if (!isRefusal(answer.reply()) || client.connection().runtime().shard().isEmpty()) {
@@ -121,18 +120,6 @@ public final class EncodedClient {
                     }
                     return answer;
                 });
-    }
-
-    /**
-     * Sends one shard its part of a query to all shards. Only a shard that refuses the query gets it again as an {@link
-     * AllShardsQuery}, because older nodes do not know that.
-     */
-    public static CompletionStage<Applied> readAsOneOfAll(
-            byte[] query, Function<byte[], CompletionStage<Applied>> read) {
-        return read.apply(query)
-                .thenCompose(first -> isRefusal(first.reply())
-                        ? read.apply(AllShardsQuery.of(query))
-                        : CompletableFuture.completedFuture(first));
     }
 
     /** Returns whether a reply says that the machine cannot read the request, or that it is for another shard. */
@@ -172,10 +159,7 @@ public final class EncodedClient {
     }
 
     private CompletionStage<Applied> awaitOnce(byte[] query, Duration left) {
-        return Polling.await(
-                        client,
-                        current -> current && !left.isZero() ? WaitingQuery.onlyIfReady(query) : WaitingQuery.of(query),
-                        left)
+        return client.await(left.isZero() ? WaitingQuery.of(query) : WaitingQuery.onlyIfReady(query), left)
                 .thenCompose(applied -> unlessWrongShard(false, query, applied));
     }
 

@@ -50,21 +50,15 @@ final class GroupEvents<E> implements EventFeed<E> {
 
     /**
      * @param register adds the reader, and returns the position after which it goes on
-     * @param hasBookmark whether the program will begin at its stored position again
      */
-    GroupEvents(
-            BalsaClient client,
-            String reader,
-            Supplier<CompletionStage<Long>> register,
-            WantedEvents<E> wanted,
-            boolean hasBookmark) {
+    GroupEvents(BalsaClient client, String reader, Supplier<CompletionStage<Long>> register, WantedEvents<E> wanted) {
         this.client = client;
         this.timers = Polling.timersOf(client);
         this.requests = new ReaderRequests(client);
         this.reader = reader;
         this.register = register;
         this.wanted = wanted;
-        this.confirmations = new Confirmations(client, position -> send(position, hasBookmark));
+        this.confirmations = new Confirmations(client, this::send);
         this.registered = register();
     }
 
@@ -77,12 +71,9 @@ final class GroupEvents<E> implements EventFeed<E> {
                 : timers.failAtEnd(register.get().toCompletableFuture());
     }
 
-    /** A cluster that cannot keep the stored position must keep the events after it instead. */
-    private CompletionStage<Long> send(long position, boolean hasBookmark) {
+    private CompletionStage<Long> send(long position) {
         long last = handled;
-        return position <= last
-                ? requests.confirm(reader, position)
-                : requests.pass(reader, position, last, hasBookmark ? last : position);
+        return position <= last ? requests.confirm(reader, position) : requests.pass(reader, position, last);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import io.balsa.Applied;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.Timers;
@@ -9,7 +8,6 @@ import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** The pace of a client that repeats a waiting query until it has its answer. */
 final class Polling {
@@ -20,18 +18,6 @@ final class Polling {
     static final Duration PAUSE = Duration.ofMillis(100);
 
     private Polling() {}
-
-    /**
-     * Sends a waiting query in the form of this version, and in that of 1.1.0 if the state machine refuses it.
-     *
-     * @param query returns the form of this version for true
-     */
-    static CompletionStage<Applied> await(BalsaClient client, Function<Boolean, byte[]> query, Duration wait) {
-        return client.await(query.apply(true), wait)
-                .thenCompose(answer -> RequestFormat.refusedBy(answer.reply()).isPresent()
-                        ? client.await(query.apply(false), wait)
-                        : CompletableFuture.completedFuture(answer));
-    }
 
     static Timers timersOf(BalsaClient client) {
         return client.connection().runtime().timers();

@@ -115,10 +115,10 @@ public final class ReaderRequests {
     }
 
     private CompletionStage<Applied> ask(String reader, long after, Duration wait) {
-        return Polling.await(client, dated -> new EffectRequest.ReadEvents(reader, after, 0, dated).encode(), wait);
+        return client.await(new EffectRequest.ReadEvents(reader, after, 0, true).encode(), wait);
     }
 
-    /** Tells operators that a reader does not get past an event. Below format level 6 it has no effect. */
+    /** Tells operators that a reader does not get past an event. */
     public CompletionStage<?> reportStuck(String reader, long position, String problem) {
         return client.submit(new EffectRequest.Stuck(reader, position, problem).encode());
     }
@@ -134,17 +134,10 @@ public final class ReaderRequests {
                 .thenApply(applied -> done(applied, reader, position).position());
     }
 
-    /**
-     * Confirms events of which those after the stored position are of kinds that the reader does not want.
-     *
-     * @param otherwise the position to confirm below format level 7, where the cluster keeps no stored position
-     */
-    CompletionStage<Long> pass(String reader, long position, long stored, long otherwise) {
+    /** Confirms events of which those after the stored position are of kinds that the reader does not want. */
+    CompletionStage<Long> pass(String reader, long position, long stored) {
         return client.submit(new EffectRequest.Pass(reader, position, stored).encode())
-                .thenCompose(applied -> RequestFormat.refusedBy(applied.reply()).isPresent()
-                        ? confirm(reader, otherwise)
-                        : CompletableFuture.completedFuture(
-                                done(applied, reader, position).position()));
+                .thenApply(applied -> done(applied, reader, position).position());
     }
 
     /** Returns the next events as soon as there are any. Returns none when the wait is over, and perhaps earlier. */
@@ -167,8 +160,7 @@ public final class ReaderRequests {
         if (parts.get(0).missing() == 0) {
             return CompletableFuture.completedFuture(List.of(event(reply, parts.get(0), begun.toByteArray())));
         }
-        boolean dated = reply.source() != Bookmark.NO_SOURCE;
-        return client.read(new EffectRequest.ReadEvents(reader, reply.position(), begun.size(), dated).encode())
+        return client.read(new EffectRequest.ReadEvents(reader, reply.position(), begun.size(), true).encode())
                 .thenCompose(applied -> rest(reader, parts.get(0), done(applied, reader, reply.position()), begun));
     }
 

@@ -59,7 +59,7 @@ final class StashedCommand {
     private static CompletionStage<Applied> ask(BalsaClient client, StashReply stashed) {
         AtomicInteger waiting = client.connection().runtime().stashedCommands();
         Duration wait = Duration.ofMillis(SHORTEST_QUERY_MILLIS + waiting.incrementAndGet());
-        return Polling.await(client, marked -> new EffectRequest.ReadAnswer(stashed.ticket(), marked).encode(), wait)
+        return client.await(new EffectRequest.ReadAnswer(stashed.ticket(), true).encode(), wait)
                 .whenComplete((applied, failure) -> waiting.decrementAndGet());
     }
 

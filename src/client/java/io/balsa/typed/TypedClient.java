@@ -12,6 +12,7 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.PerShard;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.model.AllShardsQuery;
 import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.UnreadableRequest;
 import io.balsa.typed.protocol.Bookmark;
@@ -218,8 +219,8 @@ public final class TypedClient {
         byte[] bytes = format.encode(query);
         return groups.send(
                 bytes.length,
-                all -> all.askAll(group -> EncodedClient.readAsOneOfAll(
-                                bytes, one -> group.client().read(one, consistency))
+                all -> all.askAll(group -> group.client()
+                        .read(AllShardsQuery.of(bytes), consistency)
                         .thenApply(applied -> reply(format, bytes, applied, false))));
     }
 
@@ -295,9 +296,8 @@ public final class TypedClient {
         WantedEvents<E> wanted = new WantedEvents<>(type, codecs, onRead);
         Set<Group> known = ConcurrentHashMap.newKeySet();
         return after -> {
-            boolean hasBookmark = !after.equals(Bookmarks.CONFIRMED);
-            BiFunction<Group, Bookmark, GroupEvents<E>> inGroup = (group, own) -> new GroupEvents<>(
-                    group.client(), name, () -> register(group, name, own, known), wanted, hasBookmark);
+            BiFunction<Group, Bookmark, GroupEvents<E>> inGroup = (group, own) ->
+                    new GroupEvents<>(group.client(), name, () -> register(group, name, own, known), wanted);
             return new EventSubscription<>(
                     set.isEmpty()
                             ? inGroup.apply(onlyGroup(), after.only())

@@ -338,7 +338,8 @@ final class SettingsReader {
                 configReader.count("raft.membership.catch-up-rounds", 1000),
                 millis("raft.membership.catch-up-timeout", 100),
                 configReader.count("raft.membership.max-unknown-nodes", 1000),
-                configReader.count("raft.format-level", FormatLevel.NEWEST),
+                (int) (long) configReader.read(
+                        "raft.format-level", ValueType.COUNT, (long) FormatLevel.FLOOR, (long) FormatLevel.NEWEST),
                 members.discovery(),
                 configReader.read("raft.membership.listen-before-founding", ValueType.SWITCH));
     }

@@ -5,7 +5,7 @@ import io.balsa.kv.MalformedException;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.SchemaMachine;
 import io.balsa.machine.version.MachineCodes;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.Digests;
@@ -46,7 +46,7 @@ final class MachineEvidence {
 
     private MachineEvidence read(FolderCheck log) {
         log.snapshot()
-                .filter(found -> found.members().formatLevel() >= FormatLevel.THIRD)
+                .filter(found -> found.members().rules().hasNamedMachines())
                 .ifPresent(found -> log.readMachines(in -> sections.addAll(HostedMachines.sectionsIn(in))));
         long covered = log.snapshot().map(found -> found.last().index()).orElse(0L);
         log.forEach(1, Long.MAX_VALUE, entry -> {
@@ -109,6 +109,6 @@ final class MachineEvidence {
         return IntStream.rangeClosed(typed.oldestVersion(), typed.newestVersion())
                 .mapToObj(version -> typed.encodingOfVersion(version).decodes())
                 .anyMatch(decodes ->
-                        decodes.inReplay(command, FormatLevel.NEWEST, false).isPresent());
+                        decodes.inReplay(command, Rules.OF_NEWEST, false).isPresent());
     }
 }

@@ -13,7 +13,7 @@ import io.balsa.machine.Stored;
 import io.balsa.machine.Watchable;
 import io.balsa.machine.codec.SnapshotOutput;
 import io.balsa.machine.codec.StateHash;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.Holding;
 import io.balsa.model.OwnKeys;
 import io.balsa.store.FrozenStore;
@@ -39,9 +39,6 @@ import java.util.stream.Stream;
  *
  * <p>A node keeps the pairs on the heap, or on disk if {@code raft.store.key-values} says so. Clients and the other
  * members see no difference.
- *
- * <p>Below {@link FormatLevel#THIRD}, replies and snapshots are those of older versions, because all servers must have
- * the same ones. These versions do not support values that expire, transactions, and queries for changes.
  */
 public final class KeyValueMachine
         implements StateMachine,
@@ -57,7 +54,7 @@ public final class KeyValueMachine
 
     private Placement placement = new Placement.OnHeap(Optional.empty());
     private KvState state = placement.begin();
-    private int formatLevel = FormatLevel.FIRST;
+    private Rules rules = Rules.OF_FIRST;
     private Optional<OwnKeys> ownKeys = Optional.empty();
     private long generation;
     private long newestIndex = HostAware.UNKNOWN;
@@ -71,10 +68,11 @@ public final class KeyValueMachine
 
     @Override
     public void formatLevel(int level, long index) {
-        if (formatLevel < FormatLevel.THIRD && level >= FormatLevel.THIRD) {
+        Rules next = new Rules(level);
+        if (!rules.hasExpiries() && next.hasExpiries()) {
             state.keepChangesAfter(index);
         }
-        formatLevel = level;
+        rules = next;
     }
 
     /** Forgets the changes before the generation, so that a watcher with an index from before it gets a gap. */
@@ -110,7 +108,7 @@ public final class KeyValueMachine
     @Override
     public byte[] apply(Origin origin, byte[] bytes) {
         try {
-            byte[] reply = new KvCommands(state, formatLevel, ownKeys).apply(origin, KvCommand.decode(bytes), bytes);
+            byte[] reply = new KvCommands(state, rules, ownKeys).apply(origin, KvCommand.decode(bytes), bytes);
             state.changes().trim(changeBytes);
             return reply;
         } catch (MalformedException e) {
@@ -226,7 +224,7 @@ public final class KeyValueMachine
     @Override
     public Consumer<OutputStream> freeze() {
         try {
-            return SnapshotOutput.unchecked(placement.freeze(state, formatLevel));
+            return SnapshotOutput.unchecked(placement.freeze(state, rules));
         } catch (IOException e) {
             throw new UncheckedIOException("writing to an array cannot fail", e);
         }
@@ -234,7 +232,7 @@ public final class KeyValueMachine
 
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        placement.write(state, formatLevel, out);
+        placement.write(state, rules, out);
     }
 
     @Override
@@ -280,7 +278,7 @@ public final class KeyValueMachine
                 ChangeLog changes = state.changes();
                 long now = queryTime;
                 return Optional.of(KvQuery.decode(bytes))
-                        .filter(query -> KvQueries.readsOnlyTables(query) && isKnown(query))
+                        .filter(KvQueries::readsOnlyTables)
                         .map(query -> all -> new KvQueries(KvTables.inView(space.in(all)), changes, now).answer(query));
             }
             return Optional.empty();
@@ -304,7 +302,7 @@ public final class KeyValueMachine
     public long stateHash() {
         StateHash hash = new StateHash();
         try {
-            KvSnapshot.ofPairs(state, placement.tables(), formatLevel).write(hash);
+            KvSnapshot.ofPairs(state, placement.tables(), rules).write(hash);
         } catch (IOException e) {
             throw new UncheckedIOException("writing to a hash cannot fail", e);
         }
@@ -331,27 +329,24 @@ public final class KeyValueMachine
     }
 
     private BooleanSupplier readyFor(KvQuery query) {
-        if (query instanceof KvQuery.ChangesInGeneration asked && isKnown(asked)) {
+        if (query instanceof KvQuery.ChangesInGeneration asked) {
             return readyFor(asked.changes());
         }
         return query instanceof KvQuery.Changes changes && changes.fault() == Status.OK
-                ? () -> !isKnown(changes) || state.changes().isReady(changes)
+                ? () -> state.changes().isReady(changes)
                 : () -> true;
     }
 
-    /**
-     * Decodes a command for a quota. A node of 1.0.0 cannot decode one of level 5, so no quota refuses it there, and
-     * all nodes must give the same reply.
-     */
+    /** No quota refuses a command that the rules do not know, because it gets another reply. */
     private KvCommand known(byte[] bytes) throws MalformedException {
         KvCommand command = KvCommand.decode(bytes);
-        if (KvCommand.Kind.levelOf(command) > Math.max(formatLevel, FormatLevel.FOURTH)) {
+        if (!KvCommand.Kind.isKnown(command, rules)) {
             throw new MalformedException("a command of a later format level");
         }
         return command;
     }
 
     private boolean isKnown(KvQuery query) {
-        return KvQuery.Kind.of(query).level() <= formatLevel;
+        return rules.listsChangesWithExpiry() || !(query instanceof KvQuery.ChangesWithExpiry);
     }
 }

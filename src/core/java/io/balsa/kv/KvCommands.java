@@ -4,7 +4,7 @@ import io.balsa.kv.Expiries.Expiry;
 import io.balsa.kv.KvCommand.Kind;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.SessionMachine.Origin;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.OwnKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -16,13 +16,13 @@ final class KvCommands {
     private static final int LONGEST_NUMBER = 20;
 
     private final KvState state;
-    private final int formatLevel;
+    private final Rules rules;
     private final Optional<OwnKeys> ownKeys;
 
-    KvCommands(KvState state, int formatLevel, Optional<OwnKeys> ownKeys) {
+    KvCommands(KvState state, Rules rules, Optional<OwnKeys> ownKeys) {
         this.ownKeys = ownKeys;
         this.state = state;
-        this.formatLevel = formatLevel;
+        this.rules = rules;
     }
 
     /**
@@ -32,7 +32,7 @@ final class KvCommands {
      * @return the encoded reply
      */
     byte[] apply(Origin origin, KvCommand command, byte[] encoded) {
-        Status fault = Kind.levelOf(command) <= formatLevel ? faultOf(command, origin.session()) : Status.MALFORMED;
+        Status fault = Kind.isKnown(command, rules) ? faultOf(command, origin.session()) : Status.MALFORMED;
         if (fault != Status.OK) {
             return KvReply.bytes(fault);
         } else if (ownKeys.isPresent() && createsForeignKey(command)) {
@@ -107,13 +107,10 @@ final class KvCommands {
     }
 
     /**
-     * Returns the reply to a command that has stored or removed a value. At the first format level it has only the
-     * status.
+     * Returns the reply to a command that has stored or removed a value.
      */
     private byte[] written(boolean created, byte[] command) {
-        return formatLevel < FormatLevel.SECOND
-                ? KvReply.bytes(Status.OK)
-                : KvReply.ofWrite(created, command).encode();
+        return rules.tellsNewKeys() ? KvReply.ofWrite(created, command).encode() : KvReply.bytes(Status.OK);
     }
 
     private byte[] compareAndSet(Origin origin, KvCommand.CompareAndSet compare, byte[] encoded) {

@@ -3,7 +3,7 @@ package io.balsa.kv;
 import io.balsa.kv.Expiries.Expiry;
 import io.balsa.machine.codec.SnapshotInput;
 import io.balsa.machine.codec.SnapshotOutput;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
@@ -23,7 +23,7 @@ import java.util.TreeMap;
  *
  * <ol>
  *   <li>The number of pairs, and the pairs sorted by key.
- *   <li>From {@link FormatLevel#THIRD} on: that, the index of the last change, the number of expiries, and the
+ *   <li>With {@link Rules#hasExpiries}: that, the index of the last change, the number of expiries, and the
  * expiries.
  *   <li>Beside the files of a store: only the {@link Summary}.
  * </ol>
@@ -56,8 +56,8 @@ final class KvSnapshot {
     }
 
     /** Captures the numbers of a state, and returns what writes them with these tables, on any thread. */
-    static SnapshotPart ofPairs(KvState state, KvTables<? extends SortedPairs> tables, int formatLevel) {
-        boolean withExpiries = formatLevel >= FormatLevel.THIRD;
+    static SnapshotPart ofPairs(KvState state, KvTables<? extends SortedPairs> tables, Rules rules) {
+        boolean withExpiries = rules.hasExpiries();
         int pairs = Math.toIntExact(state.sizes().count());
         int expiries = Math.toIntExact(state.expiries().totals().sizes().count());
         long lastChange = state.changes().last();

@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import io.balsa.machine.Stored;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.PairTree;
@@ -23,14 +24,14 @@ interface Placement {
     KvState restore(InputStream in, long lastChange) throws IOException;
 
     /** Captures the state, and returns what writes its snapshot on any thread. */
-    SnapshotPart freeze(KvState state, int formatLevel) throws IOException;
+    SnapshotPart freeze(KvState state, Rules rules) throws IOException;
 
     /** Returns the tables, which must be read before the state changes. */
     KvTables<? extends SortedPairs> tables();
 
     /** Writes the snapshot now. */
-    default void write(KvState state, int formatLevel, OutputStream out) throws IOException {
-        KvSnapshot.ofPairs(state, tables(), formatLevel).write(out);
+    default void write(KvState state, Rules rules, OutputStream out) throws IOException {
+        KvSnapshot.ofPairs(state, tables(), rules).write(out);
     }
 
     /** Captures the state, and returns what computes the hash that a {@link Space} with its tables has. */
@@ -87,8 +88,8 @@ interface Placement {
         }
 
         @Override
-        public SnapshotPart freeze(KvState state, int formatLevel) {
-            return KvSnapshot.ofPairs(state, KvTables.freeze(trees), formatLevel);
+        public SnapshotPart freeze(KvState state, Rules rules) {
+            return KvSnapshot.ofPairs(state, KvTables.freeze(trees), rules);
         }
 
         @Override
@@ -131,13 +132,13 @@ interface Placement {
         }
 
         @Override
-        public SnapshotPart freeze(KvState state, int formatLevel) throws IOException {
+        public SnapshotPart freeze(KvState state, Rules rules) throws IOException {
             if (host.snapshotHasFiles()) {
                 return KvSnapshot.ofSummary(state, host.space());
             }
             FrozenStore frozen = host.space().freeze();
             SnapshotPart pairs =
-                    KvSnapshot.ofPairs(state, KvTables.inView(host.space().in(frozen)), formatLevel);
+                    KvSnapshot.ofPairs(state, KvTables.inView(host.space().in(frozen)), rules);
             return out -> {
                 try (frozen) {
                     pairs.write(out);
@@ -151,11 +152,11 @@ interface Placement {
         }
 
         @Override
-        public void write(KvState state, int formatLevel, OutputStream out) throws IOException {
+        public void write(KvState state, Rules rules, OutputStream out) throws IOException {
             if (host.snapshotHasFiles()) {
                 KvSnapshot.ofSummary(state, host.space()).write(out);
             } else {
-                Placement.super.write(state, formatLevel, out);
+                Placement.super.write(state, rules, out);
             }
         }
 

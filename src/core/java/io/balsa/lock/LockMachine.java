@@ -18,7 +18,7 @@ import io.balsa.machine.HostAware;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Watchable;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.Holding;
 import io.balsa.model.OwnKeys;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class LockMachine
     @InternalApi
     @Override
     public void formatLevel(int level, long index) {
-        sparesReaders = level >= FormatLevel.SIXTH;
+        sparesReaders = new Rules(level).sparesReaders();
     }
 
     @InternalApi

@@ -1,6 +1,7 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
+import io.balsa.model.FormatLevel.Rules;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -30,6 +31,6 @@ public record Encoding(
          *
          * @param wasRefused whether this node refused it before its restart
          */
-        Optional<Boolean> inReplay(byte[] command, int formatLevel, boolean wasRefused);
+        Optional<Boolean> inReplay(byte[] command, Rules rules, boolean wasRefused);
     }
 }

@@ -1,7 +1,7 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.Urgency;
 import io.balsa.protocol.reply.Digests;
@@ -54,8 +54,8 @@ public final class HostedMachines {
         return new HostedMachines(more);
     }
 
-    void formatLevel(int level) {
-        named = level >= FormatLevel.THIRD;
+    void use(Rules rules) {
+        named = rules.hasNamedMachines();
     }
 
     /** Returns whether a command or a query begins with the name of its machine. */
@@ -168,7 +168,7 @@ public final class HostedMachines {
         }
     }
 
-    /** Reads a snapshot of format level 3 or later to its end, and returns the names of its {@link #sections}. */
+    /** Reads a snapshot with named machines to its end, and returns the names of its {@link #sections}. */
     public static List<String> sectionsIn(InputStream snapshot) throws IOException {
         List<String> names = new ArrayList<>();
         SectionFile.read(snapshot, name -> {

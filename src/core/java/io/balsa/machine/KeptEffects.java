@@ -2,6 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
 import java.time.Duration;
@@ -42,8 +43,8 @@ public interface KeptEffects extends Holdings {
     /** Gives the name that the log has for the state machine, before the first entry. */
     void named(String name);
 
-    /** Sets the format level of the following entries; see {@link HostAware#formatLevel}. */
-    void atFormatLevel(int level);
+    /** Sets the rules of the following entries; see {@link HostAware#formatLevel}. */
+    void use(Rules rules);
 
     /**
      * Says whether the next command is one that this node refused before its restart. A newer JDK must not make it

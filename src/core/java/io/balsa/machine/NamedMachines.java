@@ -2,7 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.machine.codec.SnapshotOutput;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.OwnKeys;
 import java.io.IOException;
@@ -88,7 +88,7 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
 
     @Override
     public void formatLevel(int level, long index) {
-        members.formatLevel(level);
+        members.use(new Rules(level));
         members.all().forEach(machine -> machine.aware().formatLevel(level, index));
     }
 
@@ -169,10 +169,6 @@ public class NamedMachines implements SessionMachine, Watchable, HostAware {
         }
     }
 
-    /**
-     * Writes the state of the main state machine alone below {@link FormatLevel#THIRD}, because older versions support
-     * no other. The other state machines have no state then.
-     */
     @Override
     public void snapshot(OutputStream out) throws IOException {
         members.join(machine -> machine.code()::snapshot).write(out);

@@ -2,7 +2,6 @@ package io.balsa.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.Consistency;
-import io.balsa.InternalApi;
 import io.balsa.LowLevel;
 import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
@@ -91,30 +90,6 @@ public sealed interface ClientRequest extends RaftMessage {
     }
 
     /**
-     * Commands of several sessions, in place of a {@link Submit} for each; answered together by {@link
-     * ClientReply.Submitted}. Each array has one element for each command. Only clients of an earlier release send it,
-     * to servers whose status says that they can read it.
-     */
-    @InternalApi
-    record Bundle(
-            Target target,
-            long request,
-            Client client,
-            long[] sessions,
-            long[] sequences,
-            long[] firstUnacknowledged,
-            byte[][] commands)
-            implements ClientRequest {
-        public Bundle {
-            requireNoNulls(commands);
-            int count = commands.length;
-            if (sessions.length != count || sequences.length != count || firstUnacknowledged.length != count) {
-                throw new IllegalArgumentException("the arrays of a bundle differ in length");
-            }
-        }
-    }
-
-    /**
      * Asks for a new session; answered by {@link ClientReply.SessionOpened}.
      *
      * @param expireAfterMillis how long the session lives without a command, at most {@code raft.session.expire-after};
@@ -144,8 +119,7 @@ public sealed interface ClientRequest extends RaftMessage {
      * @param waitMillis how long the server may wait for a change before it answers, if the state machine knows for
      *     which one; at most {@link #LONGEST_WAIT}. Only for a message with a single query, and for a {@link
      *     WaitingList}. Servers that do not know this field answer at once
-     * @param marksAllShards true if the sender marks the typed queries that it sends to all shards of a set. If it is
-     *     empty, a shard answers a query that does not wait whatever its routing key is
+     * @param marksAllShards true; only a client before 1.3.0 leaves it out, and is refused
      */
     record Query(
             Target target,
@@ -203,7 +177,7 @@ public sealed interface ClientRequest extends RaftMessage {
                     queries,
                     waitMillis,
                     timeoutMillis,
-                    Optional.empty());
+                    Optional.of(true));
         }
 
         public Query {

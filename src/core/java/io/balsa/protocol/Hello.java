@@ -254,11 +254,6 @@ public record Hello(
         public static final Formats FIRST = new Formats(FormatLevel.FIRST, FormatLevel.FIRST);
     }
 
-    /** Whether the sender has applied an entry, which therefore is committed. Not known below format level 4. */
-    public boolean showsCommitted() {
-        return replica.filter(state -> state.appliedIndex() > 0).isPresent();
-    }
-
     /** The same message with what belongs to one link: an offered pass, and a stamp. */
     public Hello onLink(long pass, Optional<Stamp> times) {
         return new Hello(sender, bootstrap, fresh, address, priority, pass, formats, replica, standing, times, edition);

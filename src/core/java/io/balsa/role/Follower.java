@@ -192,7 +192,7 @@ final class Follower extends Role {
 
     /**
      * Whether the request names an entry that differs from one that is committed here. Only the leader of another
-     * history sends such a request (§5.4.3). Its history tag shows that too, but older versions send no tag.
+     * history sends such a request (§5.4.3). Its history tag shows that too, within the length of a lineage.
      */
     private boolean contradictsCommitted(Rpc.Request request) {
         return namedEntry(request).filter(node.history()::contradicts).isPresent();

@@ -31,7 +31,6 @@ import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.replication.Replication;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -76,14 +75,14 @@ final class Leader extends Role implements Replica.Proposer {
     }
 
     /**
-     * Begins to lead after a majority has voted for this server. The first entry of the term is a no-op. When it is
+     * Begins to lead after a majority has voted for this server. The term begins with a no-op. When it is
      * committed, so is every earlier entry (§8, §5.4.2).
      */
     static Behavior<RaftMessage> elected(Server server, String reason) {
         Node node = server.node();
         node.clock().stopElection();
         node.clock().endElections();
-        node.history().lead(node.currentTerm(), server.founding().givesId(), server::randomNumber);
+        node.history().lead(node.currentTerm(), server::randomNumber);
         server.reportRole(NAME, Optional.of(node.id()), reason);
         Leader role = new Leader(server);
         LeaderLease lease = role.replication.lease();
@@ -104,7 +103,6 @@ final class Leader extends Role implements Replica.Proposer {
                 .onMessage(InstallSnapshot.Request.class, this::onOtherLeader)
                 .onMessage(Local.Persisted.class, this::onPersisted) // this server's disk counts toward the majority
                 .onMessage(ClientRequest.Submit.class, this::onSubmit) // §5.3
-                .onMessage(ClientRequest.Bundle.class, this::onBundle) // §5.3
                 .onMessage(ClientRequest.OpenSession.class, this::onOpenSession) // thesis §6.3
                 .onMessage(ClientRequest.CloseSession.class, this::onCloseSession) // thesis §6.3
                 .onMessage(ClientRequest.Query.class, this::mustBeFresh, this::onQuery) // §8, thesis §6.4
@@ -150,16 +148,14 @@ final class Leader extends Role implements Replica.Proposer {
         reconfiguration.end();
     }
 
+    /** A configuration comes before the no-op, so that no entry of this term has the rules of an older format. */
     private void appendFirstEntries() {
-        List<Payload> first = new ArrayList<>(List.of(new Payload.NoOp()));
         Configuration newest = node.log().holdsConfiguration()
                 ? node.configuration()
                 : server.founding().firstMembers();
-        // While a cluster is being founded, the configuration comes before the no-op, because founding relies on every
-        // log that is not empty having a configuration.
-        int position = server.founding().isPending() ? 0 : 1;
-        upkeep.firstConfiguration(newest).ifPresent(opening -> first.add(position, new Payload.Reconfigure(opening)));
-        log.append(first);
+        log.append(upkeep.firstConfiguration(newest)
+                .map(opening -> List.<Payload>of(new Payload.Reconfigure(opening), new Payload.NoOp()))
+                .orElse(List.of(new Payload.NoOp())));
     }
 
     private Behavior<RaftMessage> onSubmit(ClientRequest.Submit request) {
@@ -168,16 +164,7 @@ final class Leader extends Role implements Replica.Proposer {
                 : propose(request, proposals.payloadsOf(request));
     }
 
-    private Behavior<RaftMessage> onBundle(ClientRequest.Bundle request) {
-        return ClientPayloads.isAnyTooLarge(request.commands(), node.settings())
-                ? refuseClient(request, Reason.TOO_LARGE)
-                : propose(request, proposals.payloadsOf(request));
-    }
-
     private Behavior<RaftMessage> onOpenSession(ClientRequest.OpenSession request) {
-        if (upkeep.mustPostpone(request)) {
-            return refuseClient(request, Reason.BUSY);
-        }
         return propose(
                 request, List.of(ClientPayloads.of(request, node.settings().sessions(), server.randomNumber())));
     }
@@ -403,7 +390,6 @@ final class Leader extends Role implements Replica.Proposer {
                 "members change only by joint consensus: %s after %s",
                 next,
                 now);
-        node.history().beforeFormatLevel(next.formatLevel(), server::randomNumber);
         reconfiguration.append(next);
     }
 

@@ -104,6 +104,10 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(Rpc.Request.class, this::isOutdated, this::refusePeer) // §5.1
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
                 .onMessage(ClientRequest.class, this::isForeign, any -> refuseClient(any, Reason.FOREIGN))
+                .onMessage(
+                        ClientRequest.Query.class,
+                        server.clients()::refusesAsTooOld,
+                        old -> refuseClient(old, Reason.UNSUPPORTED))
                 .onMessage(AdminRequest.class, any -> isForeign(any.target()), stay(admin::refuseForeign))
                 .onMessage(ClientRequest.class, any -> !mayAnswer(any), this::refuseClientForNow);
         return operatorRules(workerRules(commonRules(rules(table))), admin).build();

@@ -55,7 +55,7 @@ record AbsentShard(LocalShards shards, String group) {
                 0,
                 "",
                 replicas(),
-                Optional.of(new AdminReply.FormatLevels(FormatLevel.FIFTH, FormatLevel.NEWEST, FormatLevel.NEWEST)),
+                Optional.of(new AdminReply.FormatLevels(FormatLevel.FLOOR, FormatLevel.NEWEST, FormatLevel.NEWEST)),
                 Optional.empty());
     }
 

@@ -1,8 +1,6 @@
 package io.balsa.shard;
 
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
-import io.balsa.model.ShardSet;
 import io.balsa.protocol.Edition;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.ShardReport;
@@ -17,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * What the members of the main group say about shards in their greetings. The reports of hundreds of shards would make
- * each greeting large, so a member gets only those that it has not confirmed. Version 1.1.0 confirms none.
+ * each greeting large, so a member gets only those that it has not confirmed.
  */
 final class Declarations {
 
@@ -75,9 +73,6 @@ final class Declarations {
                 .orElse(Edition.NONE);
         Edition.Changes changes = sent.changesAfter(
                 confirmed, received.containsKey(peer) ? received.get(peer).edition() : Edition.NONE);
-        List<ShardSet> readable = own.sets().stream()
-                .filter(set -> !set.needsSixthLevel() || node.configuration().formatLevel() >= FormatLevel.SIXTH)
-                .toList();
-        return own.with(readable, sent.rowsOf(changes), Optional.of(changes));
+        return own.with(own.sets(), sent.rowsOf(changes), Optional.of(changes));
     }
 }

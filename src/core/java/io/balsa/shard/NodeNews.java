@@ -1,6 +1,5 @@
 package io.balsa.shard;
 
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.role.peer.Presence;
 import java.util.Map;
@@ -20,7 +19,6 @@ final class NodeNews implements Presence.Host {
     private final AtomicLong clockChanges = new AtomicLong();
     private volatile Map<NodeId, Long> clockOffsets = Map.of();
     private volatile Set<NodeId> heard = Set.of();
-    private volatile boolean allowsPulses;
     private volatile boolean isStrained;
 
     @Override
@@ -30,15 +28,6 @@ final class NodeNews implements Presence.Host {
 
     void noteLoad(boolean isShortOfCpu, long awakeShards) {
         isStrained = isShortOfCpu || awakeShards >= CROWD;
-    }
-
-    @Override
-    public boolean allowsPulses() {
-        return allowsPulses;
-    }
-
-    void noteLevelOfMain(int formatLevel) {
-        allowsPulses = formatLevel >= FormatLevel.SIXTH;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Allotment;
 import io.balsa.model.Decisions;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.RemovedSet;
 import io.balsa.model.ShardLayout;
@@ -194,7 +193,6 @@ final class ShardLayouts implements Placement {
     @Override
     public void tick(List<Alarm> raised) {
         freshSizes.onRound();
-        host.shards().news().noteLevelOfMain(node.configuration().formatLevel());
         isDue = host.declaresShards() || !newest().equals(Sharding.NONE);
         if (!isDue) {
             return;
@@ -297,11 +295,7 @@ final class ShardLayouts implements Placement {
     }
 
     private ShardPlanner planner(ShardMap map) {
-        return new ShardPlanner(map, new PlannedRoom(map, sizes, usage(), hasSixthLevel()), hasSixthLevel());
-    }
-
-    private boolean hasSixthLevel() {
-        return node.committedConfiguration().formatLevel() >= FormatLevel.SIXTH;
+        return new ShardPlanner(map, new PlannedRoom(map, sizes, usage()));
     }
 
     @Override
@@ -338,17 +332,8 @@ final class ShardLayouts implements Placement {
 
     /** Returns the layouts with one more set, or logs why it cannot be placed. */
     private Optional<Sharding> placing(ShardSet set) {
-        if (!hasSixthLevel() && newest().shards().size() + set.count() > ShardSet.MAX_AT_FIFTH_LEVEL) {
-            return notPlacing(
-                    set,
-                    "more than " + ShardSet.MAX_AT_FIFTH_LEVEL
-                            + " shards need format level 6: upgrade all nodes, and remove raft.format-level");
-        }
         try {
-            Sharding next = planner(map()).place(set, storageIds());
-            return node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH
-                    ? Optional.of(next)
-                    : waiting(set, "it waits for format level 5, which raft.format-level must allow on all nodes");
+            return Optional.of(planner(map()).place(set, storageIds()));
         } catch (ShardPlanner.Obstacle obstacle) {
             return obstacle.mayPass() ? waiting(set, obstacle.getMessage()) : notPlacing(set, obstacle.getMessage());
         }
@@ -399,9 +384,6 @@ final class ShardLayouts implements Placement {
 
     @Override
     public AdminReply remove(AdminRequest.RemoveShards request, Predicate<Sharding> append) {
-        if (!hasSixthLevel()) {
-            return Answers.refused(request, "removing a set needs format level 6: upgrade all nodes");
-        }
         try {
             SetRemoval removal = new SetRemoval(map(), host.shards().declared(), request);
             if (!request.dryRun() && !request.withData() && !freshSizes.areKnownOf(request.set())) {

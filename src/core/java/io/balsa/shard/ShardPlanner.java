@@ -18,10 +18,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Plans where shards go: those of a new set, and those that an operator wants moved.
- * @param mayHaveFewer whether a set may begin with fewer replicas than it declares, which nodes before 1.2.0 cannot do
- */
-record ShardPlanner(ShardMap map, PlannedRoom room, boolean mayHaveFewer) {
+/** Plans where shards go: those of a new set, and those that an operator wants moved. */
+record ShardPlanner(ShardMap map, PlannedRoom room) {
     /** Says why there is no plan, and what to do. */
     static final class Obstacle extends Exception {
         private final boolean mayPass;
@@ -63,7 +61,7 @@ record ShardPlanner(ShardMap map, PlannedRoom room, boolean mayHaveFewer) {
         }
         SortedMap<NodeId, String> zones = zones(set, List.of(), ", because all members must be up");
         zones.keySet().removeAll(now.drained());
-        requireEnough(set, zones, mayHaveFewer ? 1 : set.replicas());
+        requireEnough(set, zones, 1);
         requireSameCode(set, zones.keySet(), zones.keySet());
         Sharding next =
                 now.placing(ShardLayout.founding(set, new ShardPlacement(zones, now.layouts()).place(set), founders));

@@ -7,7 +7,6 @@ import io.balsa.machine.version.SupportedVersions;
 import io.balsa.measure.StallTimer;
 import io.balsa.model.Allotment;
 import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.ShardOrder;
@@ -113,7 +112,7 @@ final class ShardReplica implements Placement {
         ShardOrder given = host.order();
         boolean isNewer =
                 logged().map(order -> given.revision() > order.revision()).orElse(true);
-        return isNewer && node.committedConfiguration().formatLevel() >= FormatLevel.FIFTH
+        return isNewer
                 ? Optional.of(Sharding.ofShard(given)
                         .owning(node.configuration().decisions().sharding().ownKeys()))
                 : Optional.empty();

@@ -28,8 +28,9 @@ import java.util.Optional;
  * long   its term
  * </pre>
  *
- * <p>Replacing a file takes two syncs. So from format level 6 on, this part is padded with zeros to 8 KiB, and {@link
- * CommitSlots} follow it, which take a newer committed entry with one sync. A full disk gets the short form.
+ * <p>Replacing a file takes two syncs. So once no release below the floor can open the folder, this part is padded with
+ * zeros to 8 KiB, and {@link CommitSlots} follow it, which take a newer committed entry with one sync. A full disk gets
+ * the short form.
  */
 @InternalApi
 public final class HistoryStore {
@@ -84,7 +85,7 @@ public final class HistoryStore {
      */
     static HistoryStore open(Disk disk, StorageIdentity identity) throws IOException {
         if (!disk.exists(FILE)) {
-            if (identity.needsHistory()) {
+            if (identity.rules().hasHistory()) {
                 throw new CorruptionException(FILE, 0, "the file is missing, so the log may be taken for another");
             }
             create(disk);
@@ -117,7 +118,7 @@ public final class HistoryStore {
 
     /** Uses the newest format that a durable identity allows. */
     synchronized void follow(StorageIdentity identity) {
-        mayHaveSlots = identity.allowsCommitSlots();
+        mayHaveSlots = !identity.rules().isBelowFloor();
     }
 
     public Content current() {

@@ -22,7 +22,7 @@ record SavedCommit(EntryId entry, boolean mayBeReplaced) {
     static SavedCommit of(EntryId saved, Disk disk, StorageIdentity identity) throws IOException {
         boolean isInSnapshot = new SnapshotStore(disk, identity.clusterId(), identity.group())
                 .ids().stream().anyMatch(snapshot -> snapshot.index() >= saved.index());
-        return isInSnapshot ? NONE : new SavedCommit(saved, !identity.needsHistory());
+        return isInSnapshot ? NONE : new SavedCommit(saved, !identity.rules().hasHistory());
     }
 
     /** Describes the loss, if a log with these terms lacks the entry. */

@@ -148,9 +148,9 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    /** Returns whether a {@link RedoLog} may sync the entries. Any thread may call this. */
+    /** Returns whether a {@link RedoLog} may sync the entries, which older releases would overlook. Thread-safe. */
     public boolean allowsRedoLog() {
-        return syncs && identity.allowsRedoLog();
+        return syncs && !identity.rules().isBelowFloor();
     }
 
     /** Records durably that the folder is not complete without a redo log. Nothing may truncate the log meanwhile. */

@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import io.balsa.InternalApi;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,19 +64,9 @@ public record StorageIdentity(int formatVersion, String clusterId, String group,
         return new StorageIdentity(Math.max(formatVersion, version(formatLevel)), clusterId, group, nodeId, storageId);
     }
 
-    /** Whether only versions that keep a {@link HistoryStore} have used the folder since it reached its format. */
-    boolean needsHistory() {
-        return formatVersion >= version(FormatLevel.FIFTH);
-    }
-
-    /** Whether no version without {@link CommitSlots} can open the folder. */
-    boolean allowsCommitSlots() {
-        return formatVersion >= version(FormatLevel.SIXTH);
-    }
-
-    /** Whether no version that would overlook a {@link RedoMark} can open the folder. */
-    boolean allowsRedoLog() {
-        return formatVersion >= version(FormatLevel.SEVENTH);
+    /** Returns the rules of the newest level that the folder has recorded. */
+    Rules rules() {
+        return new Rules(formatVersion == FORMAT_VERSION ? FormatLevel.FIRST : formatVersion - 1);
     }
 
     void write(Disk disk) throws IOException {

@@ -55,8 +55,6 @@ public final class MessageSummary {
             return chunk.data().length;
         } else if (message instanceof ClientRequest.Submit submit) {
             return bytes(submit.commands());
-        } else if (message instanceof ClientRequest.Bundle bundle) {
-            return bytes(bundle.commands());
         }
         return message instanceof ClientRequest.Query query ? bytes(query.queries()) : 0;
     }
@@ -138,8 +136,6 @@ public final class MessageSummary {
                     .with("firstUnacknowledged", submit.firstUnacknowledged())
                     .with("commands", submit.commands().length)
                     .with("bytes", bytes(submit));
-        } else if (request instanceof ClientRequest.Bundle bundle) {
-            return fields.with("commands", bundle.commands().length).with("bytes", bytes(bundle));
         } else if (request instanceof ClientRequest.CloseSession close) {
             return fields.with("session", close.session());
         } else if (request instanceof ClientRequest.Query query) {

@@ -3,6 +3,7 @@ package io.balsa.typed;
 import io.balsa.machine.Encoding;
 import io.balsa.machine.Routing;
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.OwnKeys;
 import io.balsa.typed.effect.EffectState;
 import io.balsa.typed.json.NameLookup;
@@ -243,8 +244,8 @@ final class RequestTable<S> {
         return new Routing(keys, (command, own) -> decode(command).flatMap(read -> ShardCheck.objection(own, read)));
     }
 
-    private Optional<Boolean> decodes(byte[] command, int formatLevel, boolean wasRefused) {
-        NameLookup lookup = EffectState.nameLookup(formatLevel, wasRefused);
+    private Optional<Boolean> decodes(byte[] command, Rules rules, boolean wasRefused) {
+        NameLookup lookup = EffectState.nameLookup(rules, wasRefused);
         return find(command, Command.class)
                 .map(known -> known.decode(command, lookup).isPresent());
     }

@@ -48,11 +48,6 @@ final class BulkVerbs {
         @Option(names = "--overwrite", description = "Replaces FILE if it exists.")
         private boolean overwrites;
 
-        @Option(
-                names = "--without-expiries",
-                description = "Also exports from nodes that are too old to list expiries.")
-        private boolean withoutExpiries;
-
         @Override
         void run(ClientMain client) {
             if (overwrites && file.equals(STANDARD)) {
@@ -64,8 +59,7 @@ final class BulkVerbs {
             byte[] chosen = bytes(prefix.or(() -> prefixOption).orElse(""));
             new ShardsLeftOut(client).refuse();
             onKeys(client, keys -> {
-                Export export =
-                        new Export(keys, ScanVerb.stores(client, chosen), client.output(), chosen, !withoutExpiries);
+                Export export = new Export(keys, ScanVerb.stores(client, chosen), client.output(), chosen);
                 if (file.equals(STANDARD)) {
                     export.print();
                 } else {

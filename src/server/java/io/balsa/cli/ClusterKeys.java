@@ -61,7 +61,8 @@ final class ClusterKeys implements RemoteKeys {
             cluster.requireKeyValues();
             counts.hasKeyValues = true;
         }
-        Applied answer = await(query.ask(ScanVerb.storeOf(cluster, Freshness.of(Consistency.LINEARIZABLE))::ask));
+        Applied answer = await(ScanVerb.storeOf(cluster, Freshness.of(Consistency.LINEARIZABLE))
+                .ask(query.encode()));
         return KeyValueVerbs.decoded(KeyValueVerbs.reply(answer.reply())::listing);
     }
 

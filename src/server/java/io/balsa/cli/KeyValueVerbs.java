@@ -357,7 +357,7 @@ final class KeyValueVerbs {
             json.put("error", status.name().toLowerCase(Locale.ROOT).replace('_', '-'));
             client.printIfJson(json);
             Advice hint = status == KvReply.Status.MALFORMED
-                    ? Advice.of("upgrade all nodes, and remove raft.format-level from their configuration")
+                    ? Advice.of("upgrade all nodes")
                     : Advice.run("get or scan shows what is there");
             throw new Failure(ClientExitCode.REFUSED, reason, hint);
         }

@@ -310,10 +310,7 @@ final class LockVerbs {
      */
     private static <T> T decoded(Decoding<T> decoding) {
         return Decoding.orThrow(
-                decoding,
-                invalid -> Failure.usage(
-                        "the nodes of this cluster do not know locks",
-                        "upgrade all nodes, and remove raft.format-level from their configuration"));
+                decoding, invalid -> Failure.usage("the nodes of this cluster do not know locks", "upgrade all nodes"));
     }
 
     /** Returns the bytes of a query to the state machine for locks. */

@@ -2,7 +2,6 @@ package io.balsa.cli;
 
 import static io.balsa.cli.failure.Blocking.await;
 
-import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.cli.bulk.KeyCopy;
 import io.balsa.cli.cluster.Cluster;
@@ -93,9 +92,8 @@ final class WatchVerb extends Verb {
         Cluster cluster = client.cluster();
         KvQuery.ChangesInGeneration query = query(from.map(index -> index - 1).orElse(PRESENT));
         cluster.requireKeyValues();
-        Applied first = await(query.ask(bytes -> cluster.query(bytes, Freshness.of(Consistency.LINEARIZABLE))
-                .thenApply(reply -> new Applied(0, reply))));
-        KvReply.Changes page = changes(client, first.reply());
+        byte[] first = await(cluster.query(query.encode(), Freshness.of(Consistency.LINEARIZABLE)));
+        KvReply.Changes page = changes(client, first);
         long reached = from.isPresent() ? showChanges(client, page) : showValues(client, page);
         untilInterrupted(() -> follow(client, reached));
     }
@@ -113,8 +111,7 @@ final class WatchVerb extends Verb {
         while (true) {
             KvQuery.ChangesInGeneration query = query(after);
             byte[] answer = throughOutages(
-                    client,
-                    () -> await(query.ask(bytes -> cluster.await(bytes, WAIT))).reply());
+                    client, () -> await(cluster.await(query.encode(), WAIT)).reply());
             KvReply.Changes page = changes(client, answer);
             after = showChanges(client, page);
             if (page.changes().isEmpty()) {

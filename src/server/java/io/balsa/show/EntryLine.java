@@ -5,7 +5,6 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.Entries;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.model.Sharding;
@@ -87,7 +86,7 @@ public record EntryLine(
         Decisions decisions = configuration.decisions();
         String skipped = decisions.skipped().stream().map(String::valueOf).collect(Collectors.joining(" "));
         return "voters " + configuration.voters()
-                + (level > FormatLevel.FIRST ? ", format level " + level : "")
+                + (configuration.rules().namesLevel() ? ", format level " + level : "")
                 + (decisions.quotaBytes() > 0 ? ", quota " + decisions.quotaBytes() + " bytes" : "")
                 + words(decisions.diskQuota())
                 + (decisions.generation() > 0 ? ", generation " + decisions.generation() : "")

@@ -9,7 +9,6 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.kv.KvCommand;
-import io.balsa.model.FormatLevel;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -73,22 +72,6 @@ final class BulkVerbsTest {
 
         assertThat(export.text()).isEqualTo(EMPTY);
         assertThat(export.err()).contains("left out 1 key that a session holds");
-    }
-
-    @Test
-    void anOlderClusterExportsOnlyIfExpiriesMayBeLost() {
-        ClientProcess older = new ClientProcess(new InMemoryCluster(FormatLevel.FOURTH));
-        older.with(EXPORT).run("import");
-
-        Result refused = older.run("export");
-
-        assertThat(refused.code()).isEqualTo(7);
-        assertThat(refused.out()).isEmpty();
-        assertThat(older.run("import").text()).contains("5 unchanged");
-        assertThat(client.with(older.run("export", "--without-expiries").out())
-                        .run("import")
-                        .err())
-                .contains("all of them will stay for ever");
     }
 
     @Test

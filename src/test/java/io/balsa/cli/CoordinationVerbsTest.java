@@ -7,8 +7,8 @@ import io.balsa.cli.ClientProcess.Result;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.lock.LockCommand;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
+import io.balsa.released.Levels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,9 +52,9 @@ final class CoordinationVerbsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"put k v --ttl 1s", "txn --put k=v", "watch k"})
+    @ValueSource(strings = {"put k v --ttl 1s", "txn --put k=v"})
     void olderNodesRefuseWhatTheyDoNotKnow(String line) {
-        Result old = new ClientProcess(new InMemoryCluster(FormatLevel.SECOND)).run(line.split(" "));
+        Result old = new ClientProcess(new InMemoryCluster(Levels.SECOND)).run(line.split(" "));
 
         assertThat(old.code()).isEqualTo(1);
         assertThat(old.err()).contains("does not know this command", "hint: upgrade all nodes");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.ClientProcess.Result;
 import io.balsa.kv.KvCommand;
 import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -29,7 +30,7 @@ final class OneMomentTest {
 
     @Test
     void anOlderClusterExportsWhileClientsWrite() {
-        Result result = new ClientProcess(busy(FormatLevel.SEVENTH)).run("export");
+        Result result = new ClientProcess(busy(Levels.SEVENTH)).run("export");
 
         assertThat(result.code()).isZero();
         assertThat(balances(result)).hasSize(2).containsOnly(balances(result).get(0));

@@ -8,11 +8,11 @@ import io.balsa.cli.ClientProcess.Result;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
+import io.balsa.released.Levels;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.FilePool;
 import io.balsa.storage.HardState;
@@ -57,7 +57,7 @@ final class StoreToolsTest {
     @BeforeEach
     void write() throws IOException {
         folder = top.resolve("n1/main");
-        Configuration members = Configuration.of(Map.of(NODE, "a1")).atFormatLevel(FormatLevel.FOURTH);
+        Configuration members = Configuration.of(Map.of(NODE, "a1")).atFormatLevel(Levels.FOURTH);
         LogEntry first = new LogEntry(new EntryId(1, 2), 0, new Payload.Reconfigure(members));
         try (Storage storage = Storage.open(new FileDisk(folder), OPTIONS)) {
             storage.hardStateStore().save(new HardState(2, Optional.of(NODE), new TreeMap<>()));

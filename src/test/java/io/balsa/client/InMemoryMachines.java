@@ -9,9 +9,9 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine.Origin;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.ClientReply.SessionOpened;
+import io.balsa.released.Levels;
 import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class InMemoryMachines {
     private record Waiting(BooleanSupplier ready, RaftClient.Await request) {}
 
     public InMemoryMachines(ActorTestKit kit) {
-        machines.formatLevel(FormatLevel.THIRD, index);
+        machines.formatLevel(Levels.THIRD, index);
         ActorRef<Object> client = kit.spawn(Behaviors.receiveMessage(message -> {
             receive(message);
             return Behaviors.same();

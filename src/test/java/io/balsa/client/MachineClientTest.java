@@ -39,55 +39,26 @@ final class MachineClientTest {
         KIT.shutdownTestKit();
     }
 
-    /** Old nodes would give the command to the only machine that they have. */
+    /** A leader of the last release may still write the format of one that has no named machines. */
     @Test
-    void nothingIsSentToAClusterThatKnowsNoNames() {
-        CompletionStage<Applied> submitted = stock.submit(PARCEL);
+    void aSessionWithoutItsLifetimeIsRefused() {
+        CompletionStage<?> opened = KeptSession.open(connection, Duration.ofSeconds(10));
+
         answer(new SessionOpened(1, 77));
 
-        assertRefused(submitted, "upgrade all nodes");
-        assertThat(queued()).isEmpty();
-        assertThat(client.expectMessageClass(RaftClient.CloseSession.class).session())
-                .as("it would live for an hour")
-                .isEqualTo(77);
+        assertRefused(opened, "upgrade the nodes");
     }
 
     @Test
-    void theClusterIsAskedAgainUntilItKnowsNames() {
-        stock.submit(PARCEL);
-        answer(new SessionOpened(1, 77));
-        client.expectMessageClass(RaftClient.CloseSession.class);
-
-        stock.submit(PARCEL);
-        answer(new SessionOpened(2, 78, Optional.of(1000L)));
-        stock.submit(PARCEL);
-
-        assertThat(queued())
-                .extracting(call -> MachineAddress.name(call.bytes()))
-                .containsExactly("stock", "stock");
-        client.expectNoMessage(Duration.ZERO);
-    }
-
-    @Test
-    void commandsKeepTheirOrderWhileTheClusterIsAsked() {
+    void commandsForSeveralMachinesKeepTheirOrder() {
         stock.submit(new byte[] {1});
         connection.machine("prices").submit(new byte[] {2});
         connection.submit(new byte[] {3});
         stock.submit(new byte[] {4});
-        answer(new SessionOpened(1, 77, Optional.of(1000L)));
 
         assertThat(queued())
                 .extracting(call -> (int) call.bytes()[call.bytes().length - 1])
                 .containsExactly(1, 2, 3, 4);
-    }
-
-    @Test
-    void aClusterThatKnowsNoNamesStillGetsTheOtherCommands() {
-        stock.submit(new byte[1]);
-        connection.submit(PARCEL);
-        answer(new SessionOpened(1, 77));
-
-        assertThat(queued()).extracting(Call::bytes).containsExactly(PARCEL);
     }
 
     @Test
@@ -108,7 +79,6 @@ final class MachineClientTest {
     @Test
     void aNameThatTheNodesDoNotHaveIsRefused() {
         CompletionStage<Applied> submitted = stock.submit(PARCEL);
-        answer(new SessionOpened(1, 77, Optional.of(1000L)));
         queued().get(0).answer(new Outcome.Done<>(new Applied(9, MachineAddress.unknown())));
 
         assertRefused(submitted, "\"stock\"");
@@ -117,7 +87,6 @@ final class MachineClientTest {
     @Test
     void aWaitingQueryNamesTheMachineToo() {
         CompletionStage<Applied> answered = stock.await(PARCEL, Duration.ofSeconds(3));
-        answer(new SessionOpened(1, 77, Optional.of(1000L)));
         RaftClient.Await waiting = client.expectMessageClass(RaftClient.Await.class);
         assertThat(MachineAddress.content(waiting.query())).isEqualTo(PARCEL);
         assertThat(waiting.atMost()).isEqualTo(Duration.ofSeconds(3));
@@ -145,7 +114,7 @@ final class MachineClientTest {
         return sendQueue.takeAll();
     }
 
-    private static void assertRefused(CompletionStage<Applied> stage, String reason) {
+    private static void assertRefused(CompletionStage<?> stage, String reason) {
         assertThat(stage.toCompletableFuture())
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableOfType(ExecutionException.class)

@@ -170,18 +170,14 @@ final class ReplicaAdminTest {
     }
 
     @Test
-    void anOlderNodeOrAStrangerGetsNoRequest() {
-        ScriptedMembers older = new ScriptedMembers().report(List.of(status("n1", 1, 20, Optional.empty())));
+    void aStrangerGetsNoRequest() {
+        ScriptedMembers members = new ScriptedMembers().report(List.of(status("n1", 1, 20, Optional.empty())));
 
         assertFails(
-                new ReplicaAdmin(older, LIMIT, Timers.OF_PROCESS).verify(LIMIT),
-                RefusedException.class,
-                "n1 runs a version");
-        assertFails(
-                new ReplicaAdmin(older, LIMIT, Timers.OF_PROCESS).refill("n9", LIMIT),
+                new ReplicaAdmin(members, LIMIT, Timers.OF_PROCESS).refill("n9", LIMIT),
                 RefusedException.class,
                 "n9 is not a member");
-        assertThat(older.asked()).isEmpty();
+        assertThat(members.asked()).isEmpty();
     }
 
     @Test

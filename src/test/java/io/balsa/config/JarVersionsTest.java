@@ -9,7 +9,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which pairs of jars are refused. {@code BothJarsIT} runs programs with the real ones. */
 final class JarVersionsTest {
-    private static final Path RELEASED = Path.of("src/test/resources/released/f1cf063/balsa-core.jar");
 
     @TempDir
     private Path folder;
@@ -39,15 +37,6 @@ final class JarVersionsTest {
     }
 
     @Test
-    void aReleaseBeforeTheCheckIsRefusedThoughItHasTheSameNumber() throws IOException {
-        Path client = jar("Balsa client", "0.2.0-SNAPSHOT");
-        String released = "an earlier release of 0.2.0-SNAPSHOT in " + RELEASED.toAbsolutePath();
-
-        assertRefused(client, RELEASED, "0.2.0-SNAPSHOT in " + client + ", and " + released);
-        assertRefused(RELEASED, client, released + ", and 0.2.0-SNAPSHOT in " + client);
-    }
-
-    @Test
     void theVersionOfAProgramThatContainsBalsaIsNotThatOfBalsa() throws IOException {
         assertAccepted(jar("Shop", "7.0.0"), jar("Balsa client", "1.0.0"));
     }
@@ -60,17 +49,15 @@ final class JarVersionsTest {
 
     @Test
     void anApplicationMayHideTheVersionOfItsServer() throws IOException {
-        for (Path ofServer : List.of(jar("Balsa core", "1.0.0"), RELEASED)) {
-            try (URLClassLoader server = loader(ClassLoader.getPlatformClassLoader(), ofServer);
-                    URLClassLoader application = new OwnJarsFirst(server, jar("Balsa client", "1.1.0"))) {
-                assertThatCode(() -> JarVersions.requireEqual(application)).doesNotThrowAnyException();
-            }
+        try (URLClassLoader server = loader(ClassLoader.getPlatformClassLoader(), jar("Balsa core", "0.9.0"));
+                URLClassLoader application = new OwnJarsFirst(server, jar("Balsa client", "1.1.0"))) {
+            assertThatCode(() -> JarVersions.requireEqual(application)).doesNotThrowAnyException();
         }
     }
 
     @Test
     void anApplicationThatHidesItsServerMayNotMixItsOwnJars() throws IOException {
-        try (URLClassLoader server = loader(ClassLoader.getPlatformClassLoader(), RELEASED);
+        try (URLClassLoader server = loader(ClassLoader.getPlatformClassLoader(), jar("Balsa core", "0.9.0"));
                 URLClassLoader application =
                         new OwnJarsFirst(server, jar("Balsa client", "1.0.0"), jar("Balsa core", "1.1.0"))) {
             assertThatThrownBy(() -> JarVersions.requireEqual(application))
@@ -80,10 +67,9 @@ final class JarVersionsTest {
 
     @Test
     void aParentThatIsAskedFirstBelongsToTheClassPath() throws IOException {
-        try (URLClassLoader parent = loader(ClassLoader.getPlatformClassLoader(), RELEASED);
+        try (URLClassLoader parent = loader(ClassLoader.getPlatformClassLoader(), jar("Balsa core", "0.9.0"));
                 URLClassLoader child = loader(parent, jar("Balsa core", "1.1.0"))) {
-            assertThatThrownBy(() -> JarVersions.requireEqual(child))
-                    .hasMessageContainingAll("an earlier release", "1.1.0 in");
+            assertThatThrownBy(() -> JarVersions.requireEqual(child)).hasMessageContainingAll("0.9.0 in", "1.1.0 in");
         }
     }
 
@@ -134,10 +120,9 @@ final class JarVersionsTest {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.IMPLEMENTATION_TITLE, title);
         manifest.getMainAttributes().put(Attributes.Name.IMPLEMENTATION_VERSION, version);
-        Path jar = folder.resolve(title.replace(' ', '-') + ".jar");
+        Path jar = folder.resolve(title.replace(' ', '-') + version + ".jar");
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
             out.putNextEntry(entry(Connection.class));
-            out.putNextEntry(entry(JarVersions.class));
         }
         return jar;
     }

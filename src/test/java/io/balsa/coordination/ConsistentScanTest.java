@@ -15,6 +15,7 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply.Listed;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.ShardSet;
+import io.balsa.released.Levels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +168,7 @@ final class ConsistentScanTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.FIFTH, FormatLevel.SEVENTH})
+    @ValueSource(ints = {Levels.FIFTH, Levels.SEVENTH})
     void anOlderClusterIsAskedWhenEachWrittenKeyExpires(int level) {
         Store store = filled(PerShard.single(new Store(level))).get(0);
         store.beforeQuery =
@@ -181,10 +182,10 @@ final class ConsistentScanTest {
 
     /** Each value fills a page of changes, and is replaced by another key before the scan has read its change. */
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.SEVENTH, FormatLevel.EIGHTH})
+    @ValueSource(ints = {Levels.SEVENTH, Levels.EIGHTH})
     void aKeyThatVanishesBeforeItsExpiryIsReadDoesNotStayForEver(int level) {
         Store store = filled(PerShard.single(new Store(level))).get(0);
-        String value = "v".repeat(level == FormatLevel.EIGHTH ? 600_000 : 30_000);
+        String value = "v".repeat(level == Levels.EIGHTH ? 600_000 : 30_000);
         store.beforeQuery = own -> {
             if (own.queries > 3 && own.queries < 14) {
                 own.put("a" + own.queries, value, 1000);
@@ -201,7 +202,7 @@ final class ConsistentScanTest {
     /** The second shard waits for 100 pages of the first, while writes outside the prefix fill its log of changes. */
     @Test
     void aShardThatWaitsForAnotherKeepsUpWithItsChanges() {
-        PerShard<Store> stores = PerShard.of(new ShardSet("a", 2, 3), group -> new Store(FormatLevel.SIXTH));
+        PerShard<Store> stores = PerShard.of(new ShardSet("a", 2, 3), group -> new Store(Levels.SIXTH));
         for (int shard = 0; shard < 2; shard++) {
             Store own = stores.get(shard);
             String tenant = "k" + shard;

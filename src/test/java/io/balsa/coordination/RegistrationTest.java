@@ -134,23 +134,6 @@ final class RegistrationTest extends TwoPrograms {
         assertThat(other.map("nodes").entries()).isEmpty();
     }
 
-    /** The cluster of these tests is at the third format level. */
-    @Test
-    void anOlderClusterRefusesToKeepAnExpiry() {
-        SharedMap nodes = one.map("nodes");
-        nodes.register("one", "starting");
-        String tooOld = RefusedException.tooOld().getMessage();
-
-        assertThatThrownBy(() -> nodes.replaceKeepingExpiry("one", "up"))
-                .isInstanceOf(RefusedException.class)
-                .hasMessage(tooOld);
-        assertThatThrownBy(() -> nodes.replaceKeepingExpiry("one", "starting", "up"))
-                .hasMessage(tooOld);
-        assertThatThrownBy(one.transaction().replaceKeepingExpiry("nodes/one", "up")::commit)
-                .hasMessage(tooOld);
-        assertThat(nodes.get("one")).contains("starting");
-    }
-
     /** As in a rolling restart, where the old process ends after the new one has begun. */
     @Test
     void aRegistrationComesBackWhenAnotherWithTheSameValueIsClosed() throws InterruptedException {

@@ -65,9 +65,7 @@ final class TrueAnswersTest extends TwoPrograms {
 
     @Test
     void aWriteIsNotUnknownBecauseItsSessionIs() {
-        cluster.leaveOpeningsUnanswered(2);
-
-        assertThatThrownBy(() -> one.map("m").put("k", "v")).isInstanceOf(UnavailableException.class);
+        cluster.leaveOpeningsUnanswered(1);
         assertThatThrownBy(() -> one.map("m").putWhileAlive("k", "v")).isInstanceOf(UnavailableException.class);
     }
 

@@ -6,11 +6,11 @@ import io.balsa.measure.Measures;
 import io.balsa.measure.Stopwatch;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Local;
+import io.balsa.released.Levels;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.GuardedDisk;
 import io.balsa.storage.RedoLog;
@@ -61,7 +61,7 @@ final class RedoWriterTest {
     void useTheRedoLog() {
         StorageOptions options = new StorageOptions("demo", "s-0", NodeId.of("n1"), true, SEGMENT, 0, () -> 1);
         storage = Storage.open(new GuardedDisk(new FileDisk(node.resolve("s-0"))), options);
-        storage.recordFormatLevel(FormatLevel.SEVENTH);
+        storage.recordFormatLevel(Levels.SEVENTH);
         RedoFolder folder =
                 new RedoFolder("main.redo", new GuardedDisk(new FileDisk(node.resolve("main.redo"))), SEGMENT, () -> 2);
         sync = new SharedSync(KIT.spawn(RedoWriter.create(folder)), folder);

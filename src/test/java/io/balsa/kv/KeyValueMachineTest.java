@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kv.KvReply.Status;
 import io.balsa.machine.SessionMachine;
 import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +35,7 @@ final class KeyValueMachineTest {
         for (KvCommand newer : List.of(
                 new KvCommand.PutExpiring(key, 1, key),
                 new KvCommand.Transaction(List.of(), List.of(new KvCommand.Put(key, key))))) {
-            machine.formatLevel(FormatLevel.SECOND, 0);
+            machine.formatLevel(Levels.SECOND, 0);
             assertThat(machine.apply(3, newer.encode())).containsExactly(3);
             assertThat(machine.size()).isZero();
         }
@@ -175,7 +176,7 @@ final class KeyValueMachineTest {
     /** The reply shows a client whether it has created the key, and whether the reply belongs to another command. */
     @Test
     void aReplySaysWhatWasWrittenAndByWhichCommand() throws MalformedException {
-        machine.formatLevel(FormatLevel.SECOND, 0);
+        machine.formatLevel(Levels.SECOND, 0);
         KvCommand first = new KvCommand.Put(bytes("w"), bytes("1"));
         KvCommand second = new KvCommand.CompareAndSet(bytes("w"), Optional.of(bytes("1")), bytes("2"));
 

@@ -11,7 +11,7 @@ import io.balsa.kv.KvCommand.Transaction;
 import io.balsa.kv.KvReply.Change;
 import io.balsa.kv.KvReply.Changes;
 import io.balsa.kv.KvReply.Status;
-import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,15 +220,13 @@ final class KvChangesTest {
     @Test
     void changesAreKnownFromTheEntryThatRaisesTheFormatLevel() throws Exception {
         KeyValueMachine machine = new KeyValueMachine();
-        machine.formatLevel(FormatLevel.SECOND, 1);
+        machine.formatLevel(Levels.SECOND, 1);
         machine.apply(2, put("a", "1").encode());
         byte[] early = new KvQuery.Changes(bytes("a"), false, 9, 10).encode();
-        assertThat(KvReply.decode(machine.query(early)).status()).isEqualTo(Status.MALFORMED);
-        assertThat(machine.readyFor(early).getAsBoolean()).isTrue();
 
-        machine.formatLevel(FormatLevel.THIRD, 10);
+        machine.formatLevel(Levels.THIRD, 10);
         machine.apply(11, put("a", "2").encode());
-        machine.formatLevel(FormatLevel.THIRD, 12);
+        machine.formatLevel(Levels.THIRD, 12);
 
         KvQuery later = new KvQuery.Changes(bytes("a"), false, 10, 10);
         assertThat(texts(KvReply.decode(machine.query(later.encode())).changes()))

@@ -2,9 +2,6 @@ package io.balsa.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.Applied;
-import io.balsa.model.FormatLevel;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,24 +48,6 @@ final class KvGenerationTest {
 
         assertThat(page.gap()).isTrue();
         assertThat(page.generation()).isZero();
-    }
-
-    @Test
-    void anOlderClusterGetsTheQueryThatItKnows() throws MalformedException {
-        KeyValueMachine older = new KeyValueMachine();
-        older.formatLevel(FormatLevel.THIRD, 0);
-        older.apply(1, MachineOnRig.put("k", "v").encode());
-
-        assertThat(ask(older, 0).gap()).isFalse();
-        assertThat(ask(older, GENERATION).gap()).isTrue();
-    }
-
-    private static KvReply.Changes ask(KeyValueMachine machine, long generation) throws MalformedException {
-        Applied answer = new KvQuery.ChangesInGeneration(after(0), generation)
-                .ask(query -> CompletableFuture.completedFuture(new Applied(1, machine.query(query))))
-                .toCompletableFuture()
-                .join();
-        return KvReply.decode(answer.reply()).changes();
     }
 
     private static KvQuery.Changes after(long index) {

@@ -6,7 +6,7 @@ import static io.balsa.kv.MachineOnRig.putExpiring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.KvReply.Status;
-import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +52,7 @@ final class KvKeptExpiryTest {
     /** A node of 1.0.0 cannot decode these commands, and the replies of all nodes must be the same. */
     @Test
     void belowLevelFiveItIsMalformedAlsoInATransactionAndNoQuotaRefusesIt() throws MalformedException {
-        rig.machine().formatLevel(FormatLevel.FOURTH, 0);
+        rig.machine().formatLevel(Levels.FOURTH, 0);
         rig.apply(put("k", "v"));
         KvCommand larger = keeping("k", "w".repeat(100));
         KvCommand transaction = new KvCommand.Transaction(List.of(), List.of(putExpiring("held", 0, "v"), larger));

@@ -8,12 +8,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Released operations keep their bytes and their format level, and no other operation gets a released level. */
 final class KvKindsTest {
-    private static final int NEWEST_RELEASED = FormatLevel.SIXTH;
 
     private static final byte[] KEY = {0x0a};
     private static final byte[] VALUE = {0x0b};
@@ -32,39 +31,36 @@ final class KvKindsTest {
             new KvCommand.PutKeepingExpiry(KEY, VALUE), "level 5: 0108000000010a0b");
 
     private static final Map<KvQuery, String> QUERIES = Map.of(
-            new KvQuery.Get(KEY), "level 1: 01100a",
-            new KvQuery.Scan(KEY, Optional.empty(), 2), "level 1: 0111000000010affffffff00000002",
-            new KvQuery.Changes(KEY, true, 3, 2), "level 3: 0112000000010a01000000000000000300000002",
+            new KvQuery.Get(KEY), "01100a",
+            new KvQuery.Scan(KEY, Optional.empty(), 2), "0111000000010affffffff00000002",
+            new KvQuery.Changes(KEY, true, 3, 2), "0112000000010a01000000000000000300000002",
             new KvQuery.ChangesInGeneration(new KvQuery.Changes(KEY, true, 3, 2), 4),
-                    "level 4: 0113000000010a010000000000000003000000020000000000000004",
+                    "0113000000010a010000000000000003000000020000000000000004",
             new KvQuery.ScanWithExpiry(new KvQuery.Scan(KEY, Optional.empty(), 2), 3),
-                    "level 5: 0114000000010affffffff0000000200000003");
+                    "0114000000010affffffff0000000200000003");
 
     @Test
     void releasedOperationsKeepTheirBytesAndLevels() {
         COMMANDS.forEach((command, released) ->
-                assertThat(text(Kind.of(command).level(), command.encode())).isEqualTo(released));
+                assertThat(text(firstLevelOf(command), command.encode())).isEqualTo(released));
         QUERIES.forEach((query, released) ->
-                assertThat(text(KvQuery.Kind.of(query).level(), query.encode())).isEqualTo(released));
+                assertThat(HexFormat.of().formatHex(query.encode())).isEqualTo(released));
     }
 
-    /** A released node would refuse the operation while a newer one applies it, and their states would differ. */
+    /** A released node would refuse a new command while a newer one applies it, and their states would differ. */
     @Test
-    void aNewOperationHasALevelThatNoReleaseKnows() {
-        assertThat(Stream.of(Kind.values()).filter(kind -> kind.level() <= NEWEST_RELEASED))
-                .as("commands at a released level; give a new one a new constant of FormatLevel")
+    void everyCommandIsListedWithItsLevel() {
+        assertThat(Kind.values())
+                .as("list a new command, with a rule of a level that no release knows")
                 .containsExactlyInAnyOrderElementsOf(
                         COMMANDS.keySet().stream().map(Kind::of).toList());
-        assertThat(Stream.of(KvQuery.Kind.values()).filter(kind -> kind.level() <= NEWEST_RELEASED))
-                .as("queries at a released level; give a new one a new constant of FormatLevel")
-                .containsExactlyInAnyOrderElementsOf(
-                        QUERIES.keySet().stream().map(KvQuery.Kind::of).toList());
     }
 
-    @Test
-    void aClusterCanReachTheLevelOfEveryOperation() {
-        assertThat(Kind.values()).allMatch(kind -> kind.level() <= FormatLevel.NEWEST);
-        assertThat(KvQuery.Kind.values()).allMatch(kind -> kind.level() <= FormatLevel.NEWEST);
+    private static int firstLevelOf(KvCommand command) {
+        return IntStream.rangeClosed(FormatLevel.FIRST, FormatLevel.NEWEST)
+                .filter(level -> Kind.isKnown(command, new FormatLevel.Rules(level)))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String text(int level, byte[] encoded) {

@@ -5,17 +5,15 @@ import static io.balsa.kv.MachineOnRig.put;
 import static io.balsa.kv.MachineOnRig.putExpiring;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.Applied;
 import io.balsa.machine.apply.DiskApplier;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
+import io.balsa.released.Levels;
 import io.balsa.show.ChangeLine;
 import io.balsa.sim.disk.SimDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,25 +41,10 @@ final class KvListingTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theTimeToLiveFallsWhileTheLogStandsStillButNotToZero(boolean onDisk) throws MalformedException {
-        try (DiskApplier server = serverWithOneMinute(FormatLevel.FIFTH, onDisk)) {
+        try (DiskApplier server = serverWithOneMinute(Levels.FIFTH, onDisk)) {
             assertThat(ttlAfter(Duration.ZERO, server)).isEqualTo(60_000);
             assertThat(ttlAfter(Duration.ofSeconds(45), server)).isEqualTo(15_000);
             assertThat(ttlAfter(Duration.ofSeconds(45), server)).isEqualTo(1);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anOlderClusterListsThePairsAndSaysThatItDoesNotKnowTheirExpiries(boolean onDisk) throws MalformedException {
-        try (DiskApplier server = serverWithOneMinute(FormatLevel.FOURTH, onDisk)) {
-            Applied answer = cutTo(2).ask(
-                            query -> CompletableFuture.completedFuture(new Applied(1, server.query(query))))
-                    .toCompletableFuture()
-                    .join();
-
-            KvReply reply = KvReply.decode(answer.reply());
-            assertThat(reply.listing().knowsExpiries()).isFalse();
-            assertThat(fields(reply)).containsExactly(Map.of("key", "k", "value", "va", "valueBytes", 5));
         }
     }
 

@@ -9,6 +9,7 @@ import io.balsa.machine.apply.DiskApplier;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.store.Pairs;
@@ -57,7 +58,7 @@ final class KvOnDiskTest {
 
         /** The hash of the content has the index of the last change, which older snapshots lack. */
         private long hash() throws IOException {
-            return formatLevel < FormatLevel.THIRD
+            return formatLevel < Levels.THIRD
                     ? machine.stateHash()
                     : machine.contentHash().compute(OutputStream.nullOutputStream());
         }
@@ -93,7 +94,7 @@ final class KvOnDiskTest {
 
     @Test
     void theQuotaOnDiskRefusesTheSameCommandsOnTheHeap() throws IOException {
-        configure(FormatLevel.FOURTH, new DiskQuota(200, true));
+        configure(Levels.FOURTH, new DiskQuota(200, true));
         moveAndInstall();
         moveAndInstall();
         List<Payload> puts = IntStream.range(0, 8)
@@ -111,8 +112,7 @@ final class KvOnDiskTest {
     /** Moves by a restart, and then installs a snapshot of each form. */
     private void moveAndInstall() throws IOException {
         applySome(all);
-        assertThat(moving.server.snapshot().files().isEmpty())
-                .isEqualTo(!moving.onDisk || formatLevel < FormatLevel.FOURTH);
+        assertThat(moving.server.snapshot().files().isEmpty()).isEqualTo(!moving.onDisk || formatLevel < Levels.FOURTH);
         moving.start(!moving.onDisk);
         for (Replica leader : List.of(heap, disk)) {
             applySome(all);
@@ -161,7 +161,7 @@ final class KvOnDiskTest {
     void manyValuesExpireAtTheirTimes() throws IOException {
         KeyValueMachine machine = new KeyValueMachine();
         machine.attach(new StoreRig().host("", true));
-        machine.formatLevel(FormatLevel.FOURTH, 0);
+        machine.formatLevel(Levels.FOURTH, 0);
         Map<String, Long> ends = new HashMap<>();
         for (long now = 1; now < 1500; now++) {
             SessionMachine.Origin origin = new SessionMachine.Origin(now, now, 0);
@@ -185,7 +185,7 @@ final class KvOnDiskTest {
         StoreRig rig = new StoreRig();
         KeyValueMachine onDisk = new KeyValueMachine();
         onDisk.attach(rig.host("", true));
-        onDisk.formatLevel(FormatLevel.FOURTH, 0);
+        onDisk.formatLevel(Levels.FOURTH, 0);
         onDisk.apply(
                 new SessionMachine.Origin(7, 0, 0),
                 MachineOnRig.put("a", "v".repeat(1000)).encode());
@@ -209,7 +209,7 @@ final class KvOnDiskTest {
     void theSnapshotBesideFilesHasAFixedFormat() throws IOException {
         KeyValueMachine machine = new KeyValueMachine();
         machine.attach(new StoreRig().host("", true));
-        machine.formatLevel(FormatLevel.FOURTH, 0);
+        machine.formatLevel(Levels.FOURTH, 0);
         machine.apply(
                 new SessionMachine.Origin(7, 0, 5),
                 MachineOnRig.putExpiring("a", 0, "1").encode());

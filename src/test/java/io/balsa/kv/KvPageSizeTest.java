@@ -11,8 +11,8 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.coordination.LargePages;
 import io.balsa.machine.apply.DiskApplier;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ final class KvPageSizeTest {
     private static final KvQuery.Sized LARGE = new KvQuery.Sized(ALL, KvQuery.Sized.MAX_BYTES);
 
     @ParameterizedTest
-    @CsvSource({"7, 0, 1", "7, 200000, 19", "7, 2147483647, 104", "6, 200000, 4"})
+    @CsvSource({"7, 0, 1", "7, 200000, 19", "7, 2147483647, 104"})
     void aPageHasTheSizeThatTheClusterAllows(int formatLevel, int maxBytes, int pairs) throws MalformedException {
         try (DiskApplier server = server(formatLevel)) {
             KvQuery listing = new KvQuery.ScanWithExpiry(ALL, KvQuery.ScanWithExpiry.WHOLE);
@@ -46,7 +46,7 @@ final class KvPageSizeTest {
 
     @Test
     void serversWithSmallMessagesGetTheUsualScan() throws MalformedException {
-        try (DiskApplier server = server(FormatLevel.SEVENTH)) {
+        try (DiskApplier server = server(Levels.SEVENTH)) {
             KvReply reply = ask(
                     LARGE,
                     query -> server.query(query).length > 100_000

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class KvSnapshotTest {
     @Test
     void theBytesOfEachVersionStayTheSame() throws Exception {
         KeyValueMachine older = new KeyValueMachine();
-        older.formatLevel(FormatLevel.SECOND, 0);
+        older.formatLevel(Levels.SECOND, 0);
         put(older, "k", "v");
         byte[] first = HexFormat.of().parseHex("624b560100000001000000016b0000000176000000002b8a6050");
         assertThat(snapshot(older)).isEqualTo(first);

@@ -16,7 +16,6 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.OwnKeys;
@@ -25,6 +24,7 @@ import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.released.Levels;
 import io.balsa.shard.ShardMachine;
 import io.balsa.shard.StoredShards;
 import io.balsa.storage.AppliedFile;
@@ -54,7 +54,7 @@ final class ShardMachinesTest {
     private static final String KEY_VALUES = "shards.s.count = 1";
     private static final NodeId NODE = NodeId.of("n");
     private static final Configuration MEMBERS = Configuration.of(Map.of(NODE, "pekko://raft@127.0.0.1:7051/user/raft"))
-            .atFormatLevel(FormatLevel.FIFTH);
+            .atFormatLevel(Levels.FIFTH);
 
     @TempDir
     private Path folder;
@@ -202,8 +202,7 @@ final class ShardMachinesTest {
         Sharding owning = Sharding.NONE.owning(Optional.of(new OwnKeys(new ShardSet("s", 100, 3), 0)));
         run(
                 running(Lots.class),
-                new Payload.Reconfigure(
-                        MEMBERS.atFormatLevel(FormatLevel.SEVENTH).with(Decisions.NONE.with(owning))),
+                new Payload.Reconfigure(MEMBERS.atFormatLevel(Levels.SEVENTH).with(Decisions.NONE.with(owning))),
                 new Payload.Command(0, 0, 0, new Lots().encode(new Lots.Open("123456789", "ann"))));
         AppliedFile applied = new ReplicaFiles(new FileDisk(folder.resolve("n/s-0"))).openApplied(2);
         applied.refused(2);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
+import io.balsa.released.Levels;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +25,7 @@ final class NamedMachinesTest {
     private final RecordingMachine orders = new RecordingMachine();
     private final RecordingMachine stock = new RecordingMachine();
     private final NamedMachines group =
-            atLevel(FormatLevel.THIRD, NamedMachines.of(orders).with("stock", stock));
+            atLevel(Levels.THIRD, NamedMachines.of(orders).with("stock", stock));
     private long index;
 
     @Test
@@ -50,7 +51,7 @@ final class NamedMachinesTest {
 
     /** Older nodes know no names, and all nodes must give the same replies. */
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.FIRST, FormatLevel.SECOND})
+    @ValueSource(ints = {FormatLevel.FIRST, Levels.SECOND})
     void belowTheThirdLevelTheMainMachineGetsEverything(int level) throws IOException {
         atLevel(level, group);
         byte[] message = MachineAddress.put("stock", bytes("parcel"));
@@ -70,8 +71,7 @@ final class NamedMachinesTest {
         applyTo("stock", "parcel");
         RecordingMachine sameOrders = new RecordingMachine();
         RecordingMachine sameStock = new RecordingMachine();
-        NamedMachines other =
-                atLevel(FormatLevel.THIRD, NamedMachines.of(sameOrders).with("stock", sameStock));
+        NamedMachines other = atLevel(Levels.THIRD, NamedMachines.of(sameOrders).with("stock", sameStock));
         other.apply(origin(), bytes("is replaced"));
 
         restore(other, snapshot(group));
@@ -88,26 +88,25 @@ final class NamedMachinesTest {
         NamedMachines one = NamedMachines.of(main).with("a", orders).with("b", stock);
         NamedMachines other = NamedMachines.of(main).with("b", stock).with("a", orders);
 
-        assertThat(snapshot(atLevel(FormatLevel.THIRD, one))).isEqualTo(snapshot(atLevel(FormatLevel.THIRD, other)));
+        assertThat(snapshot(atLevel(Levels.THIRD, one))).isEqualTo(snapshot(atLevel(Levels.THIRD, other)));
     }
 
     @Test
     void aMainMachineWithANameIsOneMachine() throws IOException {
-        NamedMachines named =
-                atLevel(FormatLevel.THIRD, NamedMachines.of(orders).with("orders", orders));
+        NamedMachines named = atLevel(Levels.THIRD, NamedMachines.of(orders).with("orders", orders));
         named.apply(origin(), bytes("one"));
         named.apply(origin(), MachineAddress.put("orders", bytes("two")));
         assertThat(orders.told()).containsExactly("1:one", "2:two");
 
         RecordingMachine alone = new RecordingMachine();
-        restore(atLevel(FormatLevel.THIRD, NamedMachines.of(alone)), snapshot(named));
+        restore(atLevel(Levels.THIRD, NamedMachines.of(alone)), snapshot(named));
         assertThat(alone.told()).as("its state is there once, without the name").isEqualTo(orders.told());
     }
 
     @Test
     void aStateWithoutItsMachineIsRefusedWithTheNextStep() throws IOException {
         byte[] snapshot = snapshot(group);
-        NamedMachines other = atLevel(FormatLevel.THIRD, NamedMachines.of(new RecordingMachine()));
+        NamedMachines other = atLevel(Levels.THIRD, NamedMachines.of(new RecordingMachine()));
 
         assertThatThrownBy(() -> restore(other, snapshot))
                 .isInstanceOf(IOException.class)
@@ -123,7 +122,7 @@ final class NamedMachinesTest {
                 .with("stock", new RecordingMachine())
                 .with("prices", added);
 
-        restore(atLevel(FormatLevel.THIRD, larger), snapshot(group));
+        restore(atLevel(Levels.THIRD, larger), snapshot(group));
 
         assertThat(added.told()).isEmpty();
     }
@@ -137,9 +136,7 @@ final class NamedMachinesTest {
         RecordingMachine restored = new RecordingMachine();
 
         restore(
-                atLevel(
-                        FormatLevel.THIRD,
-                        NamedMachines.of(new RecordingMachine()).with("stock", restored)),
+                atLevel(Levels.THIRD, NamedMachines.of(new RecordingMachine()).with("stock", restored)),
                 snapshot(group));
 
         assertThat(restored.told()).isEqualTo(stock.told());
@@ -170,7 +167,7 @@ final class NamedMachinesTest {
             }
         };
         byte[] snapshot =
-                snapshot(atLevel(FormatLevel.THIRD, NamedMachines.of(orders).with("stock", longer)));
+                snapshot(atLevel(Levels.THIRD, NamedMachines.of(orders).with("stock", longer)));
 
         assertThatThrownBy(() -> restore(group, snapshot))
                 .isInstanceOf(IOException.class)
@@ -188,7 +185,7 @@ final class NamedMachinesTest {
 
     /** The level may rise before the other actor has written the state. */
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.SECOND, FormatLevel.THIRD})
+    @ValueSource(ints = {Levels.SECOND, Levels.THIRD})
     void aFrozenStateStaysAsItWas(int level) throws IOException {
         FreezingMachine main = new FreezingMachine();
         NamedMachines freezing = atLevel(level, NamedMachines.of(main).with("stock", new FreezingMachine()));
@@ -197,7 +194,7 @@ final class NamedMachinesTest {
 
         Consumer<OutputStream> frozen = ((Freezable) freezing).freeze();
         freezing.apply(origin(), bytes("after"));
-        atLevel(FormatLevel.THIRD, freezing);
+        atLevel(Levels.THIRD, freezing);
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         frozen.accept(out);
@@ -217,8 +214,8 @@ final class NamedMachinesTest {
     void whatHoldsAndExpiresInAnyMachineCounts() {
         PermitMachine one = new PermitMachine();
         PermitMachine other = new PermitMachine();
-        NamedMachines timed = atLevel(
-                FormatLevel.THIRD, NamedMachines.of(orders).with("one", one).with("other", other));
+        NamedMachines timed =
+                atLevel(Levels.THIRD, NamedMachines.of(orders).with("one", one).with("other", other));
         assertThat(timed.nextExpiry()).isEqualTo(SessionMachine.NEVER);
         timed.apply(new Origin(1, 100, 7), MachineAddress.put("other", bytes("hold")));
         timed.apply(new Origin(2, 200, 0), MachineAddress.put("one", bytes("key")));
@@ -236,8 +233,7 @@ final class NamedMachinesTest {
     @Test
     void aQueryWaitsForTheMachineThatItNames() {
         WatchedMachine watched = new WatchedMachine();
-        NamedMachines watching =
-                atLevel(FormatLevel.THIRD, NamedMachines.of(orders).with("watched", watched));
+        NamedMachines watching = atLevel(Levels.THIRD, NamedMachines.of(orders).with("watched", watched));
         byte[] second = MachineAddress.put("watched", bytes("2"));
 
         assertThat(watching.readyFor(second).getAsBoolean()).isFalse();

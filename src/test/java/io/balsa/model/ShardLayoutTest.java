@@ -3,6 +3,7 @@ package io.balsa.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.released.Levels;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +39,7 @@ final class ShardLayoutTest {
                         List.of(new RemovedSet(new ShardSet("old", 4, 5), true))))
                 .allotting(Optional.of(new Allotment(1, Long.MAX_VALUE)));
         Payload change = new Payload.Reconfigure(
-                Configuration.NONE.atFormatLevel(FormatLevel.SIXTH).with(decisions));
+                Configuration.NONE.atFormatLevel(Levels.SIXTH).with(decisions));
 
         byte[] bytes = Entries.of(new LogEntry(new EntryId(1, 1), 0, change)).toByteArray();
 
@@ -49,7 +50,7 @@ final class ShardLayoutTest {
     void theKeysOfAShardSurviveTheirEntry() {
         Sharding owning = Sharding.NONE.owning(Optional.of(new OwnKeys(new ShardSet("accounts", 256, 3), 255)));
         Payload change = new Payload.Reconfigure(
-                Configuration.NONE.atFormatLevel(FormatLevel.SEVENTH).with(Decisions.NONE.with(owning)));
+                Configuration.NONE.atFormatLevel(Levels.SEVENTH).with(Decisions.NONE.with(owning)));
 
         byte[] bytes = Entries.of(new LogEntry(new EntryId(1, 1), 0, change)).toByteArray();
 

@@ -44,7 +44,7 @@ final class Section6_MembershipTest {
     @Test
     void aConfigurationCountsBeforeItIsCommitted() {
         Cluster cluster = learning();
-        cluster.silence(S2, S1).silence(S3, S1).members().ask(Members.promoting("S4"));
+        beginChange(cluster, Members.promoting("S4")).silence(S2, S1).silence(S3, S1);
         cluster.until(() -> cluster.members().seenBy(S4).isJoint(), "S4 has the joint configuration");
 
         assertThat(cluster.members().seenBy(S1).isJoint()).isTrue();
@@ -55,11 +55,10 @@ final class Section6_MembershipTest {
     /** "Log entries for C_old,new can be overwritten", and then the configuration before is the newest again. */
     @Test
     void aConfigurationThatIsTruncatedIsForgotten() {
-        Cluster cluster = learning().partition(S1, S4);
+        Cluster cluster = learning();
         Configuration before = cluster.members().newest();
-        cluster.members().ask(Members.promoting("S4"));
+        beginChange(cluster, Members.promoting("S4")).partition(S1, S4);
         cluster.until(() -> cluster.members().seenBy(S4).isJoint(), "S4 has the joint configuration");
-
         cluster.until(() -> leads(cluster, S2) || leads(cluster, S3), "the others go on");
         cluster.heal().submit("b").settle();
 
@@ -75,8 +74,8 @@ final class Section6_MembershipTest {
                 .submit("a")
                 .settle();
         cluster.members().start(S4, S5).add(S4, S5);
-        cluster.settle().silence(S2, S1).silence(S3, S1);
-        cluster.members().ask(new Members(Map.of(), List.of("S4", "S5"), List.of(), List.of(), List.of(), true));
+        Members onlyNew = new Members(Map.of(), List.of("S4", "S5"), List.of(), List.of(), List.of(), true);
+        beginChange(cluster.settle(), onlyNew).silence(S2, S1).silence(S3, S1);
         cluster.until(() -> cluster.members().seenBy(S4).isJoint(), "the new ones have the joint configuration");
         long commit = cluster.lastIndex(S4) - 1;
         cluster.runFor(Duration.ofMillis(300)).expect(S1).commitIndex(commit);
@@ -201,8 +200,7 @@ final class Section6_MembershipTest {
         Cluster cluster =
                 Cluster.withSpares(List.of(S1), S2).elect(S1).submit("a").settle();
         cluster.members().start(S2).add(S2).then().settle();
-        cluster.silence(S1, S2).members().ask(Members.promoting("S2"));
-        cluster.until(() -> cluster.members().seenBy(S1).isJoint(), "S1 has the joint configuration");
+        beginChange(cluster, Members.promoting("S2")).silence(S1, S2);
         cluster.runFor(Duration.ofMillis(20)).crash(S1).heal().restart(S1);
 
         cluster.until(() -> leads(cluster, S1), "S1 is elected with the vote of S2");
@@ -221,8 +219,8 @@ final class Section6_MembershipTest {
                 .elect(S1)
                 .submit("a")
                 .settle();
-        cluster.members().start(S5).add(S5).then().settle().partition(S1, S5);
-        cluster.members().ask(Members.promoting("S5"));
+        cluster.members().start(S5).add(S5).then().settle();
+        beginChange(cluster, Members.promoting("S5")).partition(S1, S5);
         cluster.until(() -> cluster.members().seenBy(S5).isJoint(), "S5 has the first change");
 
         cluster.elect(S2);
@@ -252,6 +250,13 @@ final class Section6_MembershipTest {
         cluster.settle().expect(S2).committed("a", "b");
         cluster.crash(S3).awaitLeader();
         cluster.submit("c").until(() -> cluster.lastIndex(S1) == cluster.lastIndex(S2), "S2 counts again");
+    }
+
+    /** Runs until only S1 has the joint configuration. Before that, a majority must compare the learners' states. */
+    private static Cluster beginChange(Cluster cluster, Members change) {
+        cluster.members().ask(change);
+        cluster.until(() -> cluster.members().seenBy(S1).isJoint(), "S1 has the joint configuration");
+        return cluster;
     }
 
     private static Cluster learning() {

@@ -1,10 +1,19 @@
 package io.balsa.protocol;
 
+import io.balsa.model.DiskQuota;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.Sender;
+import io.balsa.protocol.reply.Digests;
+import java.util.List;
 import java.util.Optional;
 
 /** Greetings for tests that are not about their optional parts. */
 public final class Hellos {
+    public static final Hello.Formats FORMATS = new Hello.Formats(FormatLevel.NEWEST, FormatLevel.NEWEST);
+
+    public static final Hello.Replica REPLICA =
+            new Hello.Replica(0, Digests.NONE, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+
     private Hellos() {}
 
     /** The greeting of a server that has a log and the usual priority. */
@@ -20,8 +29,8 @@ public final class Hellos {
                 address,
                 priority,
                 0,
-                Optional.empty(),
-                Optional.empty(),
+                Optional.of(FORMATS),
+                Optional.of(REPLICA),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());

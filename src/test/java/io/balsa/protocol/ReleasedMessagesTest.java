@@ -31,6 +31,9 @@ final class ReleasedMessagesTest {
     private static final ActorTestKit KIT = ActorTestKit.create("today", WireFormatTest.config("jackson-cbor"));
     private static final Serialization WIRE = SerializationExtension.get(KIT.system());
 
+    /** The last release reads this message, but only older clients send it. */
+    private static final String NEVER_SENT = "io.balsa.protocol.ClientRequest$Bundle";
+
     @AfterAll
     static void stop() {
         KIT.shutdownTestKit();
@@ -38,7 +41,9 @@ final class ReleasedMessagesTest {
 
     static Stream<Arguments> messages() throws IOException {
         Release release = Release.last();
-        return SentMessage.of(release).stream().map(sent -> Arguments.of(release, sent));
+        return SentMessage.of(release).stream()
+                .filter(sent -> !NEVER_SENT.equals(name(sent)))
+                .map(sent -> Arguments.of(release, sent));
     }
 
     @ParameterizedTest(name = "{1} of {0}")

@@ -151,7 +151,6 @@ public final class SampleMessages {
         Client client = new Client(probe(), probe());
         return List.of(
                 new ClientRequest.Submit(TARGET, 1, client, 2, 3, 0, TWO),
-                new ClientRequest.Bundle(TARGET, 1, client, new long[] {1, 2}, new long[] {3, 4}, new long[2], TWO),
                 new ClientRequest.OpenSession(TARGET, 1, client),
                 new ClientRequest.CloseSession(TARGET, 1, client, 2),
                 new ClientRequest.Query(TARGET, 1, client, Consistency.STALE, ClientRequest.Query.ANY_AGE, TWO),

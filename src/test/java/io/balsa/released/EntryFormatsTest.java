@@ -42,20 +42,20 @@ final class EntryFormatsTest {
 
     /** Payloads that a cluster writes only from a newer format level on, by that level. */
     private static final Map<Integer, List<Payload>> LATER = Map.of(
-            FormatLevel.SECOND,
+            Levels.SECOND,
             List.of(new Payload.Reconfigure(
-                    Configuration.of(Map.of(NodeId.of("node-1"), "a1")).atFormatLevel(FormatLevel.SECOND))),
-            FormatLevel.FOURTH,
+                    Configuration.of(Map.of(NodeId.of("node-1"), "a1")).atFormatLevel(Levels.SECOND))),
+            Levels.FOURTH,
             List.of(
                     new Payload.Verify(),
                     new Payload.Reconfigure(Configuration.of(Map.of(NodeId.of("node-1"), "a1"))
-                            .atFormatLevel(FormatLevel.FOURTH)
+                            .atFormatLevel(Levels.FOURTH)
                             .with(new Decisions(1L << 33, 1L << 50, true, List.of(7L, 1L << 40))))),
-            FormatLevel.SIXTH,
+            Levels.SIXTH,
             List.of(
                     new Payload.NoOp(Optional.of(new DateStamp(1L << 41, (1L << 41) + 5, 3_600_000, -7))),
                     new Payload.Reconfigure(Configuration.of(Map.of(NodeId.of("node-1"), "a1"))
-                            .atFormatLevel(FormatLevel.SIXTH)
+                            .atFormatLevel(Levels.SIXTH)
                             .with(Decisions.NONE.skipping(7).with(new SkipCause(7, -3))))));
 
     /** All examples of one kind of entry at one level. */
@@ -96,7 +96,7 @@ final class EntryFormatsTest {
     @Test
     void aConfigurationNamesVersionsInOneWay() {
         Configuration plain =
-                Configuration.of(Map.of(NodeId.of("node-1"), "a1")).atFormatLevel(FormatLevel.FOURTH);
+                Configuration.of(Map.of(NodeId.of("node-1"), "a1")).atFormatLevel(Levels.FOURTH);
         Payload versioned = new Payload.Reconfigure(
                 plain.with(Decisions.NONE.playing("b", 300).playing("a", 2)));
         Entries entries = block(List.of(versioned));
@@ -109,7 +109,7 @@ final class EntryFormatsTest {
 
     @Test
     void anAllotmentAndRemovedSetsFollowAllThatOlderClientsRead() {
-        Configuration plain = Configuration.NONE.atFormatLevel(FormatLevel.SIXTH);
+        Configuration plain = Configuration.NONE.atFormatLevel(Levels.SIXTH);
         Decisions decisions = Decisions.NONE
                 .allotting(Optional.of(new Allotment(300, 5)))
                 .with(Sharding.NONE.removing(List.of(new RemovedSet(new ShardSet("a", 2, 3), true))));
@@ -125,7 +125,7 @@ final class EntryFormatsTest {
     /** A client of 1.1.0 would fail on the count. */
     @Test
     void aSetOfMoreThanAHundredShardsFollowsAllThatOlderClientsRead() {
-        Configuration plain = Configuration.of(Map.of(NodeId.of("n"), "h")).atFormatLevel(FormatLevel.SIXTH);
+        Configuration plain = Configuration.of(Map.of(NodeId.of("n"), "h")).atFormatLevel(Levels.SIXTH);
         ShardLayout large = ShardLayout.founding(
                 new ShardSet("a", 256, 3), Collections.nCopies(256, List.of(NodeId.of("n"))), new TreeMap<>());
         Payload placed = new Payload.Reconfigure(plain.with(Decisions.NONE.with(Sharding.NONE.placing(large))));

@@ -23,14 +23,11 @@ import java.util.zip.ZipInputStream;
 public record Release(Path folder) {
     private static final Path ALL = Path.of("src/test/resources/released");
 
-    /** The newest release without shards, histories, and the file that marks the end of a log. */
-    public static final Release V1_0_0 = new Release(ALL.resolve("819ab8e"));
-
     public static Release of(String commit) {
         return new Release(ALL.resolve(commit));
     }
 
-    /** Returns all releases with which later versions must be compatible. */
+    /** Returns all releases whose data later versions must open. */
     public static List<Release> all() {
         try (Stream<Path> folders = Files.list(ALL)) {
             return folders.filter(Files::isDirectory).sorted().map(Release::new).toList();
@@ -64,10 +61,7 @@ public record Release(Path folder) {
 
     /** Returns the jars with the classes of this release, the core first. */
     public List<Path> jars() {
-        return Stream.of("balsa-core.jar", "balsa.jar")
-                .map(this::file)
-                .filter(Files::exists)
-                .toList();
+        return List.of(file("balsa-core.jar"), file("balsa.jar"));
     }
 
     /** Returns the data folders of the nodes, by node name. */

@@ -11,7 +11,6 @@ import io.balsa.kv.MalformedException;
 import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockQuery;
 import io.balsa.lock.LockState;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
@@ -40,7 +39,7 @@ final class ReleasedCoordinationTest {
 
     static List<Release> releases() {
         return Release.all().stream()
-                .filter(release -> release.formatLevel() >= FormatLevel.THIRD)
+                .filter(release -> release.formatLevel() >= Levels.THIRD)
                 .toList();
     }
 

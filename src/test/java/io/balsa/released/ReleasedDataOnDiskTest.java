@@ -7,7 +7,6 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.machine.apply.DiskApplier;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.Storage;
@@ -44,7 +43,7 @@ final class ReleasedDataOnDiskTest {
                 server.apply(storage.log().read(server.index() + 1, Long.MAX_VALUE, 1 << 20));
             }
             checkPairs(server, release);
-            server.configure(FormatLevel.FOURTH, DiskQuota.NONE);
+            server.configure(Levels.FOURTH, DiskQuota.NONE);
             assertThat(server.snapshot().files()).isNotEmpty();
 
             checkPairs(server.start(new KeyValueMachine(), true), release);

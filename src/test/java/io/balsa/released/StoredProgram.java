@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A program in {@code src/test/programs}. It knows what it has stored with a release, and checks that. */
+/** A program in {@code src/test/resources/programs}. It knows what it has stored with a release, and checks that. */
 public interface StoredProgram extends AutoCloseable {
     List<String> nodes();
 

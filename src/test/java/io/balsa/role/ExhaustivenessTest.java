@@ -185,7 +185,6 @@ final class ExhaustivenessTest {
                 server.kit().createTestProbe();
         return List.of(
                 new ClientRequest.Submit(TARGET, 1, client, 0, 0, 0, new byte[][] {{1}}),
-                new ClientRequest.Bundle(TARGET, 1, client, new long[1], new long[1], new long[1], new byte[1][1]),
                 new ClientRequest.OpenSession(TARGET, 2, client),
                 new ClientRequest.CloseSession(TARGET, 3, client, 9),
                 new ClientRequest.Query(

@@ -7,8 +7,15 @@ import static io.balsa.role.ServerHarness.N4;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Consistency;
+import io.balsa.model.Configuration;
+import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.LogEntry;
+import io.balsa.model.MachineAddress;
+import io.balsa.model.NodeId;
+import io.balsa.model.Payload;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
@@ -16,6 +23,7 @@ import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
+import io.balsa.protocol.PreVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Condition;
@@ -25,6 +33,7 @@ import io.balsa.protocol.reply.AdminReply.Refused;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Rejected;
+import io.balsa.released.Levels;
 import io.balsa.role.replica.LocalReplica;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +49,9 @@ final class FormatLevelTest {
 
     private static final Hello.Formats TODAYS = new Hello.Formats(FormatLevel.NEWEST, FormatLevel.NEWEST);
 
+    private static final Hello.Formats LAST_RELEASE = new Hello.Formats(FormatLevel.FLOOR, FormatLevel.FLOOR);
+    private static final Hello.Formats OLDER = new Hello.Formats(Levels.SIXTH, Levels.SIXTH);
+
     private ServerHarness server = new ServerHarness(3);
     private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
     private final TestProbe<ClientReply> client = server.kit().createTestProbe();
@@ -50,86 +62,131 @@ final class FormatLevelTest {
     }
 
     @Test
-    void theLeaderTakesANewLevelWhenEveryMemberReadsIt() {
+    void aNewClusterHasTheNewestLevelFromItsFirstEntryAlthoughAFounderWasNeverHeard() {
+        restart(new ServerHarness(3, N3));
         lead();
-        server.announceFormats(N2, TODAYS);
-        beat(2);
-        assertThat(lastIndex()).as("n3 has not said that it reads it").isEqualTo(2);
 
-        server.announceFormats(N3, TODAYS);
-        beat(2);
-        assertThat(lastIndex()).isEqualTo(3);
-        assertThat(formats())
-                .as("before the entry is committed")
-                .isEqualTo(new FormatLevels(1, FormatLevel.NEWEST, FormatLevel.NEWEST, Optional.of(true)));
-        follow(3);
-        assertThat(formats())
-                .isEqualTo(new FormatLevels(
-                        FormatLevel.NEWEST, FormatLevel.NEWEST, FormatLevel.NEWEST, Optional.of(true)));
-        beat(3);
-        assertThat(lastIndex()).as("it is taken once").isEqualTo(3);
+        assertThat(firstEntryFor(N2).payload()).isInstanceOfSatisfying(Payload.Reconfigure.class, first -> {
+            assertThat(first.configuration().formatLevel()).isEqualTo(FormatLevel.NEWEST);
+            assertThat(first.configuration().decisions().quotaBytes()).isPositive();
+        });
     }
 
-    /** Two nodes of a new cluster can elect a leader that does not hear the third one yet. */
     @Test
-    void aKeptSessionWaitsForTheLastNodeOfANewCluster() {
-        leadWithoutN3();
+    void aFounderThatWasNeverHeardIsTakenToKeepItsKeysOnDiskToo() {
+        restart(new ServerHarness(3, Map.of(ServerHarness.KEY_VALUES, "", "raft.store.key-values", "disk"), N2, N3));
+        server.lead();
 
-        assertThat(appendsKeptSession()).isFalse();
-        assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.BUSY);
-
-        for (int i = 0; i < 26; i++) {
-            beat(2);
-        }
-        assertThat(appendsKeptSession())
-                .as("after first-word-timeout, so that its answer tells the level")
+        assertThat(((Payload.Reconfigure) firstEntryFor(N2).payload())
+                        .configuration()
+                        .decisions()
+                        .diskQuota()
+                        .keyValues())
                 .isTrue();
     }
 
     @Test
-    void aKeptSessionDoesNotWaitForAnOlderNode() {
-        server.announceFormats(N2, TODAYS);
-        server.announceFormats(N3, Hello.Formats.FIRST);
-        lead();
-
-        assertThat(appendsKeptSession()).isTrue();
-    }
-
-    @Test
-    void aKeptSessionDoesNotWaitAtTheNewestLevel() {
-        reachTheNewest();
-
-        assertThat(appendsKeptSession()).isTrue();
-    }
-
-    @Test
-    void aMemberThatIsDownMayComeBackWithAnOlderVersion() {
-        leadWithoutN3();
-        beat(2);
-        assertThat(formats().cluster()).isEqualTo(FormatLevel.FIRST);
-    }
-
-    @Test
-    void oneSettingHoldsTheClusterBack() {
-        server.close();
-        server = ServerHarness.with(Map.of("raft.format-level", "1"));
-        allReadTheNewest();
+    void theLeaderTakesTheNewestLevelWhenEveryMemberReadsIt() {
+        announce(N3, LAST_RELEASE);
         lead();
         beat(2);
         assertThat(lastIndex()).isEqualTo(2);
-        assertThat(formats()).isEqualTo(new FormatLevels(1, FormatLevel.NEWEST, 1, Optional.of(true)));
+
+        announce(N3, TODAYS);
+        beat(2);
+        assertThat(lastIndex()).isEqualTo(3);
+        assertThat(formats().cluster()).as("before the entry is committed").isEqualTo(FormatLevel.FLOOR);
+        follow(3);
+        assertThat(formats().cluster()).isEqualTo(FormatLevel.NEWEST);
+        beat(3);
+        assertThat(lastIndex()).as("it is taken once").isEqualTo(3);
     }
 
     @Test
-    void anOlderVersionIsRefusedWithTheReason() {
-        reachTheNewest();
-        server.announceFormats(N3, Hello.Formats.FIRST);
-        server.pass(300);
+    void aMemberThatIsDownMayComeBackWithTheLastRelease() {
+        storeLogAt(FormatLevel.FLOOR);
+        server.silence(N3);
+        server.pass(1000);
+        server.lead();
+        beat(2);
 
-        assertThat(refused()).singleElement().satisfies(refused -> {
-            assertThat(refused.node()).isEqualTo("n3");
-            assertThat(refused.reason()).isEqualTo("n3" + LocalReplica.TOO_OLD);
-        });
+        assertThat(formats().cluster()).isEqualTo(FormatLevel.FLOOR);
+    }
+
+    @Test
+    void oneSettingHoldsTheClusterAtTheFloor() {
+        restart(ServerHarness.with(Map.of("raft.format-level", "" + FormatLevel.FLOOR)));
+        lead();
+        beat(2);
+        assertThat(lastIndex()).isEqualTo(2);
+        assertThat(formats()).isEqualTo(new FormatLevels(FormatLevel.FLOOR, FormatLevel.NEWEST, FormatLevel.FLOOR));
+    }
+
+    @Test
+    void theFirstEntryOfALeaderRaisesAnOlderLogToTheFloorWithoutAsking() {
+        restart(new ServerHarness(3, N3));
+        storeLogAt(Levels.SECOND);
+        server.lead();
+        follow(3);
+
+        assertThat(formats().cluster()).isEqualTo(FormatLevel.FLOOR);
+        assertThat(firstEntryFor(N2).payload()).isInstanceOf(Payload.Reconfigure.class);
+    }
+
+    @Test
+    void aNodeBelowTheFloorIsRefusedWithTheStepAndElectsNoLeader() {
+        storeLogAt(Levels.SIXTH);
+        announce(N2, OLDER);
+        askForPreVotes();
+
+        server.tell(new PreVote.Response(voiceOf(N2), server.term() + 1, true));
+
+        assertThat(server.role()).isNotEqualTo(Candidate.NAME);
+        assertThat(refused()).extracting(Refused::reason).containsExactly("n2" + LocalReplica.BELOW_FLOOR);
+    }
+
+    @Test
+    void onAnOlderLogAVoteCountsOnlyAfterItsSenderHasNamedItsRelease() {
+        restart(new ServerHarness(3, N3));
+        storeLogAt(Levels.SIXTH);
+        askForPreVotes();
+
+        server.tell(new PreVote.Response(voiceOf(N3), server.term() + 1, true));
+        assertThat(server.role()).isEqualTo(PreCandidate.NAME);
+
+        server.tell(Hellos.from(voiceOf(N3), ServerHarness.addressInSettings(N3)));
+        server.tell(new PreVote.Response(voiceOf(N3), server.term() + 1, true));
+        assertThat(server.role()).isEqualTo(Candidate.NAME);
+    }
+
+    @Test
+    void theLastReleaseIsRefusedAtTheNewestLevel() {
+        reachTheNewest();
+        announce(N3, LAST_RELEASE);
+
+        assertThat(refused()).extracting(Refused::reason).containsExactly("n3" + LocalReplica.TOO_OLD);
+    }
+
+    @Test
+    void aClientBelowTheFloorIsRefused() {
+        Client receiver = new Client(client.ref(), client.ref());
+        Optional<Long> none = Optional.empty();
+
+        server.tell(new ClientRequest.Query(
+                TARGET, 1, receiver, Consistency.STALE, Long.MAX_VALUE, new byte[1][1], none, none, Optional.empty()));
+
+        assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.UNSUPPORTED);
+    }
+
+    /** Its main state machine would get the query with the name. */
+    @Test
+    void anEmptyServerAnswersNoStaleQueryForANamedMachine() {
+        byte[][] query = {MachineAddress.put(ServerHarness.QUEUE, new byte[1])};
+
+        server.tell(new ClientRequest.Query(
+                TARGET, 1, new Client(client.ref(), client.ref()), Consistency.STALE, Long.MAX_VALUE, query));
+
+        assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.NOT_LEADER);
     }
 
     @Test
@@ -143,7 +200,7 @@ final class FormatLevelTest {
 
     @Test
     void anotherFolderInTheNameOfAMemberDoesNotSpeakForIt() {
-        server.announceFormats(N2, TODAYS);
+        announce(N3, LAST_RELEASE);
         lead();
         beat(2);
         Sender twin = new Sender("test", "main", N3, N1, 815, 0);
@@ -167,7 +224,18 @@ final class FormatLevelTest {
     @Test
     void anOlderVersionIsNotMadeAMember() {
         reachTheNewest();
-        server.tell(Hellos.from(voiceOf(N4), ADDRESS));
+        server.tell(new Hello(
+                voiceOf(N4),
+                0,
+                false,
+                ADDRESS,
+                1,
+                0,
+                Optional.of(LAST_RELEASE),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
         server.tell(new AdminRequest.ChangeMembers(
                 TARGET, 1, operator.ref(), AdminRequest.Members.adding(Map.of("n4", ADDRESS))));
 
@@ -177,36 +245,50 @@ final class FormatLevelTest {
         assertThat(lastIndex()).isEqualTo(2);
     }
 
-    private boolean appendsKeptSession() {
-        long before = lastIndex();
-        Client receiver = new Client(client.ref(), client.ref());
-        server.tell(new ClientRequest.OpenSession(TARGET, 1, receiver, Optional.of(1000L)));
-        return lastIndex() > before;
-    }
-
     private List<Refused> refused() {
         server.tell(new AdminRequest.GetCondition(TARGET, 1, operator.ref()));
         return ((Condition) operator.receiveMessage()).refused();
     }
 
-    private void leadWithoutN3() {
-        allReadTheNewest();
+    private void restart(ServerHarness other) {
+        server.close();
+        server = other;
+    }
+
+    private void announce(NodeId peer, Hello.Formats formats) {
+        server.announceFormats(peer, formats);
         server.pass(300);
-        server.silence(N3);
-        server.tell(ServerHarness.heartbeat(N2, server.term() + 1, EntryId.NONE));
-        server.pass(1000);
-        lead();
+    }
+
+    /** Lets n2 lead for one entry, a configuration. */
+    private void storeLogAt(int level) {
+        Configuration members = Configuration.of(Map.of(
+                N1, ServerHarness.addressInSettings(N1),
+                N2, ServerHarness.addressInSettings(N2),
+                N3, ServerHarness.addressInSettings(N3)));
+        LogEntry first = new LogEntry(new EntryId(1, 1), 0, new Payload.Reconfigure(members.atFormatLevel(level)));
+        server.tell(new AppendEntries.Request(
+                voiceOf(N2), 1, EntryId.NONE, Entries.of(first).toByteArray(), 0, 1));
+        server.awaitDurable();
+    }
+
+    private void askForPreVotes() {
+        while (!server.role().equals(PreCandidate.NAME)) {
+            server.pass(100);
+        }
+    }
+
+    private LogEntry firstEntryFor(NodeId peer) {
+        return server.received(peer).stream()
+                .filter(AppendEntries.Request.class::isInstance)
+                .flatMap(request -> ((AppendEntries.Request) request).entries().toList().stream())
+                .findFirst()
+                .orElseThrow();
     }
 
     private void reachTheNewest() {
-        allReadTheNewest();
         lead();
         assertThat(formats().cluster()).as("a new cluster begins with it").isEqualTo(FormatLevel.NEWEST);
-    }
-
-    private void allReadTheNewest() {
-        server.announceFormats(N2, TODAYS);
-        server.announceFormats(N3, TODAYS);
     }
 
     /** Makes this server leader. It changes nothing before its first entries are committed. */

@@ -29,13 +29,13 @@ final class GenerationTest {
     private static final long NOW = ServerHarness.WALL_MILLIS;
 
     @Test
-    void theLeaderChoosesItRightAfterItsNoOp() {
+    void theLeaderChoosesItInItsFirstEntry() {
         Decisions old = new Decisions(5000, 7, true, List.of(3L)).playing("bank", 2);
 
         List<LogEntry> log = logOfLeaderAfter(old);
 
         assertThat(log).hasSize(3);
-        assertThat(((Payload.Reconfigure) log.get(2).payload()).configuration().decisions())
+        assertThat(((Payload.Reconfigure) log.get(1).payload()).configuration().decisions())
                 .isEqualTo(new Decisions(5000, NOW * 1000, false, List.of(3L)).playing("bank", 2));
     }
 
@@ -72,7 +72,7 @@ final class GenerationTest {
         Map<NodeId, String> members = new TreeMap<>();
         server.status().peers().forEach(peer -> members.put(NodeId.of(peer.node()), peer.address()));
         Configuration next =
-                Configuration.of(members).atFormatLevel(FormatLevel.FOURTH).with(decisions);
+                Configuration.of(members).atFormatLevel(FormatLevel.NEWEST).with(decisions);
         Entries entry = Entries.of(new LogEntry(new EntryId(index, 1), 0, new Payload.Reconfigure(next)));
         EntryId previous = index == 1 ? EntryId.NONE : new EntryId(index - 1, 1);
         server.tell(new AppendEntries.Request(

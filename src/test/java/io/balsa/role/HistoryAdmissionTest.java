@@ -17,6 +17,7 @@ import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
@@ -34,7 +35,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Single messages of peers with another history, or of versions that name none. */
+/** Single messages of peers with another history, or with a log of a release that had none. */
 final class HistoryAdmissionTest {
     private static final History OURS = History.founded(5).asSettled();
     private static final History OTHER = History.founded(7).asSettled();
@@ -84,18 +85,6 @@ final class HistoryAdmissionTest {
         server.tell(new RequestVote.Response(voiceOf(N2), server.term(), true));
 
         assertThat(server.role()).isEqualTo(Candidate.NAME);
-    }
-
-    @Test
-    void anEmptyServerRemembersAnOlderVersionThatHasAppliedEntries() {
-        server.tell(hello(voiceOf(N3), false, 9));
-        server.status();
-        server.restart();
-
-        server.pass(3000);
-        server.tell(new PreVote.Request(voiceOf(N2), 1, EntryId.NONE));
-
-        server.expectNothing(N2);
     }
 
     @Test
@@ -207,36 +196,13 @@ final class HistoryAdmissionTest {
     void aLeaderWithoutAnIdIsRefusedAfterTheUpgrade() {
         follow(History.NONE.upgraded(9).asSettled());
 
-        server.tell(append(N3, 2, EntryId.NONE, 2));
         server.tell(from(tagged(N3, History.NONE, 2), append(N3, 2, EntryId.NONE, 2)));
 
         assertThat(server.status().last()).isEqualTo(END);
         assertThat(server.term()).isEqualTo(1);
     }
 
-    @Test
-    void aLateFounderOfAnOlderVersionSharesTheLog() {
-        follow(OURS);
-
-        server.tell(hello(voiceOf(N3), true, 0));
-        server.tell(append(N3, 2, END, 2));
-
-        assertThat(server.status().last()).isEqualTo(new EntryId(3, 2));
-        assertThat(history()).isEqualTo(OURS.unnamed());
-    }
-
-    @Test
-    void aVoterOfAnOlderVersionWithAnUnknownLogIsRefused() {
-        follow(OURS);
-
-        server.tell(hello(voiceOf(N3), false, 0));
-        server.tell(append(N3, 2, EntryId.NONE, 2));
-
-        assertThat(server.status().last()).isEqualTo(END);
-        assertThat(alarms()).containsExactly(Alarm.OTHER_HISTORY);
-    }
-
-    /** These leaders have no tag, so only the entries themselves show what they lack. */
+    /** These leaders claim no lineage, so only the entries themselves show what they lack. */
     @Test
     void noRequestReplacesACommittedEntryAfterARestartEither() {
         AppendEntries.Request two = append(N2, 1, EntryId.NONE, 1, 1);
@@ -263,16 +229,6 @@ final class HistoryAdmissionTest {
         follow(History.restored(5));
 
         assertThat(history()).isEqualTo(History.restored(5));
-    }
-
-    @Test
-    void anEmptyServerFoundsNothingBesideAFounderOfAnOlderVersionThatHasALog() {
-        server.close();
-        server = ServerHarness.with(LISTENING);
-
-        server.pass(5000);
-
-        server.expectNothing(N2);
     }
 
     @Test
@@ -325,7 +281,7 @@ final class HistoryAdmissionTest {
         Hello.Replica replica = new Hello.Replica(
                 0, Digests.NONE, false, applied, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
         String address = "pekko://raft@127.0.0.1:7999/user/raft";
-        Optional<Hello.Formats> formats = Optional.of(new Hello.Formats(4, 4));
+        Optional<Hello.Formats> formats = Optional.of(Hellos.FORMATS);
         return new Hello(
                 sender,
                 0,

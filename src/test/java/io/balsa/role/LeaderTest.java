@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
 import io.balsa.model.EntryId;
-import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AdminRequest;
@@ -82,39 +81,6 @@ final class LeaderTest {
         ClientReply.Rejected copy = client.expectMessageClass(ClientReply.Rejected.class);
         assertThat(copy.request()).isEqualTo(8);
         assertThat(copy.reason()).isEqualTo(Reason.BUSY);
-    }
-
-    /** Clients of the release f1cf063 send bundles. */
-    @Test
-    void theCommandsOfABundleKeepTheirSessions() {
-        follow(N2, 2);
-        server.received(N2);
-        Client both = new Client(client.getRef(), client.getRef());
-        byte[][] commands = {{1}, {2}};
-
-        server.tell(new ClientRequest.Bundle(
-                TARGET, 7, both, new long[] {10, 20}, new long[] {5, 6}, new long[] {3, 4}, commands));
-
-        assertThat(nextWithEntries(N2).entries())
-                .map(LogEntry::payload)
-                .usingRecursiveFieldByFieldElementComparator()
-                .containsExactly(
-                        new Payload.Command(10, 5, 3, commands[0]), new Payload.Command(20, 6, 4, commands[1]));
-    }
-
-    @Test
-    void aBundleGetsOneAnswerForAllItsCommands() {
-        follow(N2, 2);
-        Client both = new Client(client.getRef(), client.getRef());
-
-        server.tell(new ClientRequest.Bundle(
-                TARGET, 7, both, new long[] {0, 20}, new long[] {0, 6}, new long[2], new byte[][] {{1}, {2}}));
-        follow(N2, 4);
-
-        ClientReply.Submitted answer = (ClientReply.Submitted) client.receiveMessage();
-        assertThat(answer.request()).isEqualTo(7);
-        assertThat(answer.indexes()[0]).isEqualTo(3);
-        assertThat(answer.statuses()).containsExactly(ClientReply.Status.DONE, ClientReply.Status.SESSION_EXPIRED);
     }
 
     @Test

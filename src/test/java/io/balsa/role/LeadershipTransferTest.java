@@ -113,45 +113,6 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void theCopyOfARefusedRequestIsRefusedToo() {
-        transfer(1, "n3");
-        transfer(2, "n2");
-        Transferred refused = answer();
-        keepLeading();
-        Transferred inVain = answer();
-        transfer(2, "n2");
-        transfer(1, "n3");
-
-        assertThat(refused.refusal()).contains(Refusal.UNDER_WAY);
-        assertThat(answer()).isEqualTo(refused);
-        assertThat(answer()).isEqualTo(inVain);
-        assertThat(server.received(N2)).noneMatch(TimeoutNow.class::isInstance);
-    }
-
-    /** The answer may have been lost. The operator's client then asks again with the same number. */
-    @Test
-    void aRequestThatIsRepeatedAfterItsEndGetsTheSameAnswer() {
-        follow(N2, 2);
-        transfer(1, "n2");
-        keepLeading();
-        Transferred inVain = answer();
-        server.received(N2);
-        transfer(1, "n2");
-        assertThat(answer()).isEqualTo(inVain);
-        assertThat(server.received(N2)).noneMatch(TimeoutNow.class::isInstance);
-
-        transfer(2, "n2");
-        follow(N2, 2);
-        server.tell(new RequestVote.Request(voiceOf(N2), term + 1, new EntryId(2, term), true));
-        Transferred done = answer();
-        assertThat(done.refusal()).isEmpty();
-        transfer(2, "n2");
-        assertThat(answer()).isEqualTo(done);
-        transfer(3, "n2");
-        assertThat(answer().refusal()).contains(Refusal.NOT_LEADER);
-    }
-
-    @Test
     void aServerWithoutAVoteCannotLead() {
         transfer(1, "n9");
         assertThat(answer().refusal()).contains(Refusal.NOT_A_VOTER);

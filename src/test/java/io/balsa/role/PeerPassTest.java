@@ -15,6 +15,7 @@ import io.balsa.model.Payload;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
@@ -253,7 +254,7 @@ final class PeerPassTest {
                 ServerHarness.addressInSettings(sender.from()),
                 1,
                 offer,
-                Optional.empty(),
+                Optional.of(Hellos.FORMATS),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

@@ -57,7 +57,7 @@ final class RaftEventsTest {
         assertThat(told.get(4)).isEqualTo(state(1, "Candidate", "Leader", "granted by [n1, n2, n3]"));
         assertThat(told.get(5)).isEqualTo(new RaftEvent.ElectionWon(N1, 1, "granted by [n1, n2, n3]"));
         assertThat(told.get(6)).isEqualTo(new RaftEvent.LeaderChanged(N1, 1, Optional.of(N1)));
-        assertThat(told).hasSize(7);
+        assertThat(told).hasSize(8).last().isInstanceOf(RaftEvent.MembershipChanged.class);
     }
 
     @Test

@@ -65,18 +65,6 @@ final class ReconfigurationTest {
         assertThat(server.status().last().index()).isEqualTo(3);
     }
 
-    /** The client has sent the copy before the refusal reached it, and tells its caller that nothing has changed. */
-    @Test
-    void theCopyOfARefusedChangeIsRefusedToo() {
-        tell(remove(1, "n3"));
-        MembersChanged refused = answer();
-        follow(N2, 2);
-        tell(remove(1, "n3"));
-
-        assertThat(server.status().last().index()).isEqualTo(2);
-        assertThat(answer()).isEqualTo(refused);
-    }
-
     /** A client repeats a request about once a second until it has the answer, which may take minutes. */
     @Test
     void theAuditLogHasEachRequestOnce() {
@@ -292,8 +280,6 @@ final class ReconfigurationTest {
         server.tell(new RequestVote.Response(voiceOf(N2), term + 1, false));
         MembersChanged lost = answer();
         assertThat(lost.refusal()).contains(Refusal.LEADERSHIP_LOST);
-        tell(remove(1, "n3"));
-        assertThat(answer()).as("asked once more").isEqualTo(lost);
     }
 
     @Test
@@ -446,6 +432,7 @@ final class ReconfigurationTest {
         tell(add(1, "n4", ADDRESS));
         server.status();
         server.tell(Hellos.from(voiceOf(N4), ADDRESS));
+        server.announceReplica(N4, Hellos.REPLICA);
     }
 
     private ChangeMembers add(long request, String name, String address) {

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** A follower that has just started or joined does not know the format level yet, and must not blame it. */
+/** A follower that has just started or joined does not know yet whether the state of its leader is sound. */
 final class RefillRequestTest {
     @AutoClose
     private ServerHarness server;
@@ -31,26 +31,11 @@ final class RefillRequestTest {
     }
 
     @Test
-    void itWaitsForTheEntriesThatTheLeaderHasApplied() {
-        server = new ServerHarness(3);
-        server.announceReplica(N2, applied(7));
-
-        assertThat(refusal()).contains(Refusal.NOT_READY);
-    }
-
-    @Test
-    void withAllEntriesALowLevelIsTheReason() {
+    void itBeginsWhenTheLeaderHasDescribedItsState() {
         server = new ServerHarness(3);
         server.announceReplica(N2, applied(0));
 
-        assertThat(refusal()).contains(Refusal.REFUSED);
-    }
-
-    @Test
-    void soIsALeaderOfAnOldVersion() {
-        server = new ServerHarness(3);
-
-        assertThat(refusal()).contains(Refusal.REFUSED);
+        assertThat(refusal()).isEmpty();
     }
 
     private Optional<Refusal> refusal() {

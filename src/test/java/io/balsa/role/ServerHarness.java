@@ -8,6 +8,9 @@ import io.balsa.machine.StateMachine;
 import io.balsa.measure.Measures;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.History;
+import io.balsa.model.HistoryTag;
+import io.balsa.model.Lineage;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -15,6 +18,7 @@ import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
@@ -22,8 +26,8 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.disk.SimDisk;
+import io.balsa.sim.disk.SimEngine;
 import io.balsa.storage.WatchedDisk;
-import io.balsa.store.Engine;
 import io.balsa.trace.Trace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,7 +154,7 @@ final class ServerHarness implements AutoCloseable {
                 inspection -> {},
                 Trace.NONE,
                 () -> WALL_MILLIS,
-                Engine.Provider.onClassPath());
+                new SimEngine.Provider());
         server = KIT.spawn(RaftNode.create(environment));
         peers.get(N2).receiveMessage(); // its Hello, which shows that it has recovered
         greet();
@@ -233,7 +237,7 @@ final class ServerHarness implements AutoCloseable {
     private void greet() {
         for (NodeId peer : peers.keySet()) {
             if (!silent.contains(peer)) {
-                Optional<Hello.Formats> reads = Optional.ofNullable(formats.get(peer));
+                Optional<Hello.Formats> reads = Optional.of(formats.getOrDefault(peer, Hellos.FORMATS));
                 server.tell(new Hello(
                         voiceOf(peer),
                         0,
@@ -417,8 +421,10 @@ final class ServerHarness implements AutoCloseable {
         return peers.size() == 2 ? List.of(N2) : List.of(N2, N3);
     }
 
+    /** A probe claims no log, so its history never differs from that of the server. */
     static Sender voiceOf(NodeId peer) {
-        return new Sender("test", "main", peer, N1, peer.hashCode(), 0);
+        HistoryTag.Claim none = new HistoryTag.Claim(History.NONE, Lineage.NONE, 0);
+        return new Sender("test", "main", peer, N1, peer.hashCode(), 0).with(new HistoryTag(0, Optional.of(none)));
     }
 
     static AppendEntries.Request heartbeat(NodeId leader, long term, EntryId previous) {

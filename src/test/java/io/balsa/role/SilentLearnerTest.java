@@ -53,6 +53,8 @@ final class SilentLearnerTest {
         assertThat(refusal()).isEmpty();
         server.tell(Hellos.from(voiceOf(N4), FOURTH));
         server.tell(Hellos.from(voiceOf(N5), FIFTH));
+        server.announceReplica(N4, Hellos.REPLICA);
+        server.announceReplica(N5, Hellos.REPLICA);
         follow(N4, ADDED);
     }
 

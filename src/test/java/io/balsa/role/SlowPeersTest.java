@@ -243,7 +243,7 @@ final class SlowPeersTest {
                 address,
                 1,
                 0,
-                Optional.empty(),
+                Optional.of(Hellos.FORMATS),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(stamp),

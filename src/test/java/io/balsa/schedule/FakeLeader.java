@@ -6,7 +6,7 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.SessionMachine.Origin;
-import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class FakeLeader implements AutoCloseable {
     private record Waiting(BooleanSupplier ready, byte[] query, Consumer<Applied> answer) {}
 
     FakeLeader() {
-        machines.formatLevel(FormatLevel.THIRD, index);
+        machines.formatLevel(Levels.THIRD, index);
     }
 
     /** Returns a thread that drops its tasks when it is shut down. */

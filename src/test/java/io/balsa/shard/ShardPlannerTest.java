@@ -37,7 +37,6 @@ final class ShardPlannerTest {
     private final Map<NodeId, Hello.DeclaredShards> declared = new TreeMap<>();
     private final Map<String, ShardReport> leaders = new TreeMap<>();
     private Optional<Usage> ofMain = Optional.of(Usage.NONE);
-    private boolean hasSixthLevel = true;
     private Sharding sharding =
             Sharding.NONE.placing(ShardLayout.founding(SET, Collections.nCopies(4, FIRST.nodes()), new TreeMap<>()));
 
@@ -89,7 +88,7 @@ final class ShardPlannerTest {
     }
 
     private ShardPlanner planner() {
-        return new ShardPlanner(map(), new PlannedRoom(map(), leaders, ofMain, hasSixthLevel), hasSixthLevel);
+        return new ShardPlanner(map(), new PlannedRoom(map(), leaders, ofMain));
     }
 
     private Sharding move(List<String> drain, String... include) throws ShardPlanner.Obstacle {
@@ -106,21 +105,6 @@ final class ShardPlannerTest {
     void aMoveThatWouldPutAShardAboveItsQuotaIsRefused() {
         declare(NEW, 4, SET);
         assertThatThrownBy(() -> move(List.of())).hasMessageStartingWith("the groups on n4 would need");
-        hasSixthLevel = false;
-
-        assertThatThrownBy(() -> move(List.of()))
-                .hasMessageContaining("its quota on n4 would be " + MIB + ". Raise raft.quota");
-    }
-
-    @Test
-    void aSetThatWouldPutAnotherAboveItsFixedPartWaitsForLevelSix() throws Exception {
-        ShardSet orders = new ShardSet("orders", 1, 3);
-        NODES.forEach(node -> declare(node, 16, SET, orders));
-        assertThat(planner().place(orders, new TreeMap<>()).sets()).contains(orders);
-        hasSixthLevel = false;
-
-        assertThatThrownBy(() -> planner().place(orders, new TreeMap<>()))
-                .hasMessageStartingWith("accounts-0 has " + 2 * MIB);
     }
 
     @Test

@@ -179,7 +179,6 @@ final class DeafLeaderSeedsTest {
     private static Cluster cluster(long seed) {
         ClusterEnvironment environment = ClusterEnvironment.of(seed, Tuning.ORDINARY);
         environment.shippedTimings();
-        environment.newestFormats();
         environment.network().passObjects();
         List<NodeId> ids = IntStream.rangeClosed(1, voters(seed))
                 .mapToObj(number -> NodeId.of("S" + number))

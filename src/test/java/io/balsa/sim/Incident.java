@@ -82,7 +82,6 @@ final class Incident {
         conditions = RunConditions.drawn(random, seed % 2 == 0 ? FaultProfile.SNAPSHOTS : FaultProfile.ALL);
         environment =
                 ClusterEnvironment.of(seed, change.apply(conditions.tuning()).withSessions(SESSIONS));
-        environment.newestFormats();
         environment.useFreezableMachines(conditions.freezableMachines());
         environment.addMachines(this::withMachines);
         voters = List.of(Cluster.S1, Cluster.S2, Cluster.S3, Cluster.S4, Cluster.S5)

@@ -47,7 +47,6 @@ final class LockWaiterTest {
 
     private static Cluster clusterWithLocks() {
         ClusterEnvironment environment = ClusterEnvironment.of(1, Tuning.ORDINARY);
-        environment.newestFormats();
         environment.addMachines((process, main) -> CoordinationMachines.beside(main));
         return Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();
     }

@@ -40,7 +40,6 @@ final class NumberedServers {
 
     private static ClusterEnvironment environment(long seed) {
         ClusterEnvironment environment = ClusterEnvironment.of(seed, Tuning.ORDINARY);
-        environment.newestFormats();
         return environment;
     }
 

@@ -27,7 +27,6 @@ final class SessionOrderTest {
     @BeforeEach
     void openSession() {
         ClusterEnvironment environment = ClusterEnvironment.of(1, Tuning.ORDINARY);
-        environment.newestFormats();
         cluster = Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();
         cluster.elect(S1).settle();
         cluster.until(() -> cluster.members().newest().formatLevel() == FormatLevel.NEWEST, "the newest formats");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.ShardSet;
 import io.balsa.monitor.Health;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -189,33 +189,34 @@ final class ShardGuardsTest {
     }
 
     @Test
-    void aShardChecksKeysOnlyAtTheSeventhLevelAndWhenItsReplicasHaveTheSame() {
-        ShardedCluster old = new ShardedCluster(1, 3, SET);
-        old.environment().network().passObjects();
-        ShardedNode last = old.nodes().get(2);
-        last.stayAt(FormatLevel.SIXTH);
-        old.found();
-        Supplier<Configuration> afterAWhile = () -> {
-            old.load(LONG_ENOUGH);
-            return old.nodes().get(0).inspection(SHARD).orElseThrow().configuration();
-        };
-        assertThat(afterAWhile.get().decisions().sharding().ownKeys()).isEmpty();
-
-        last.stayAt(FormatLevel.SEVENTH);
+    void aShardChecksKeysOnlyWhenItsReplicasHaveTheSame() {
+        ShardedCluster mixed = new ShardedCluster(1, 3, SET);
+        mixed.environment().network().passObjects();
+        ShardedNode last = mixed.nodes().get(2);
+        mixed.bootAll();
+        for (int millis = 0; last.layouts().isEmpty(); millis++) {
+            assertThat(millis).as("the set is placed").isLessThan(10_000);
+            mixed.environment().runtime().runFor(Duration.ofMillis(1));
+        }
         last.restartWith(ShardCode.OTHER_KEY);
-        Configuration differing = afterAWhile.get();
-        assertThat(differing.formatLevel()).isEqualTo(FormatLevel.SEVENTH);
-        assertThat(differing.decisions().sharding().ownKeys()).isEmpty();
+        mixed.awaitServed(List.of(SHARD));
+        Supplier<Optional<OwnKeys>> afterAWhile = () -> {
+            mixed.load(LONG_ENOUGH);
+            Configuration now =
+                    mixed.nodes().get(0).inspection(SHARD).orElseThrow().configuration();
+            return now.decisions().sharding().ownKeys();
+        };
+        assertThat(afterAWhile.get()).isEmpty();
 
         last.kill();
-        old.nodes().subList(0, 2).forEach(node -> node.restartWith(ShardCode.USUAL));
-        old.awaitServed(List.of(SHARD));
-        assertThat(afterAWhile.get().decisions().sharding().ownKeys())
+        mixed.nodes().subList(0, 2).forEach(node -> node.restartWith(ShardCode.USUAL));
+        mixed.awaitServed(List.of(SHARD));
+        assertThat(afterAWhile.get())
                 .as("the new leader has not heard the replica with other keys")
                 .isEmpty();
 
         last.restartWith(ShardCode.USUAL);
-        assertThat(afterAWhile.get().decisions().sharding().ownKeys()).isPresent();
+        assertThat(afterAWhile.get()).isPresent();
     }
 
     @Test

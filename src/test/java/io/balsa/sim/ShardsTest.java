@@ -2,13 +2,10 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardSet;
 import io.balsa.monitor.Health;
-import io.balsa.protocol.Hello;
-import io.balsa.protocol.Pulse;
 import io.balsa.protocol.Rpc;
 import io.balsa.shard.ShardHealth;
 import io.balsa.sim.disk.SimDisk;
@@ -18,7 +15,6 @@ import io.balsa.sim.shards.ShardedCluster;
 import io.balsa.sim.shards.ShardedNode;
 import io.balsa.storage.StorageException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -302,27 +298,5 @@ final class ShardsTest {
         cluster.load(LONG_ENOUGH);
 
         assertThat(node.failure().orElseThrow()).hasMessageContaining(FIRST).hasCauseInstanceOf(StorageException.class);
-    }
-
-    @Test
-    void belowFormatLevelSixNoNodeSendsAPulseOrPlacesALargeSet() {
-        ShardSet small = new ShardSet("accounts", 2, 3);
-        ShardedCluster old = new ShardedCluster(1, 3, small);
-        old.nodes()
-                .forEach(node ->
-                        node.declare("", small, new ShardSet("large", 101, 3)).stayAt(FormatLevel.FIFTH));
-        List<Object> sent = new ArrayList<>();
-        old.environment().network().addTap(transmission -> sent.add(transmission.message()));
-
-        old.found();
-        old.environment().runtime().runFor(Duration.ofSeconds(5));
-
-        assertThat(sent).noneMatch(Pulse.class::isInstance);
-        assertThat(sent.stream()
-                        .filter(Hello.class::isInstance)
-                        .flatMap(hello -> ((Hello) hello).replica().flatMap(Hello.Replica::shards).stream()))
-                .isNotEmpty()
-                .allMatch(declared -> declared.sets().equals(List.of(small)));
-        assertThat(old.nodes().get(0).layouts()).map(ShardLayout::set).containsExactly(small);
     }
 }

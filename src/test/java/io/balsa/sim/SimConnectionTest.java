@@ -78,7 +78,6 @@ final class SimConnectionTest {
 
     private void boot() {
         ClusterEnvironment environment = ClusterEnvironment.of(1, Tuning.ORDINARY);
-        environment.newestFormats();
         environment.addMachines((process, main) -> CoordinationMachines.beside(main));
         cluster = Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();
         cluster.until(

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
 import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.History;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -17,8 +16,10 @@ import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.released.Levels;
 import io.balsa.sim.cluster.AdminClient;
 import io.balsa.sim.cluster.Cluster;
+import io.balsa.sim.cluster.OldFolders;
 import io.balsa.sim.cluster.ServerAssert;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.fixture.ClusterEnvironment;
@@ -50,7 +51,7 @@ final class TwoHistoriesTest {
 
     @Test
     void emptyServersThatHaveHeardTheSurvivorFoundNothingAndAnswerNothing() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         empty(S2, S3);
         cluster.silence(S2, S3).restart(S2, S3).runFor(A_WHILE);
 
@@ -64,11 +65,10 @@ final class TwoHistoriesTest {
         }
     }
 
-    /** Below level 5 the logs have no ids, and only their lineages differ. */
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.FOURTH, FormatLevel.NEWEST})
-    void theSurvivorRefusesAClusterThatWasFoundedWhileItWasDown(int level) {
-        found(level).write("a");
+    @ValueSource(booleans = {true, false})
+    void theSurvivorRefusesAClusterThatWasFoundedWhileItWasDown(boolean isUpgraded) {
+        (isUpgraded ? upgradeOldFolders() : found()).write("a");
         cluster.crash(S1);
         empty(S2, S3);
         cluster.restart(S2, S3);
@@ -82,7 +82,7 @@ final class TwoHistoriesTest {
 
     @Test
     void aClusterThatWasFoundedJustBeforeTheSurvivorWasHeardHasNoLeaderWhileThatRuns() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         cluster.crash(S1);
         empty(S2, S3);
         cluster.restart(S2, S3);
@@ -98,7 +98,6 @@ final class TwoHistoriesTest {
 
     @Test
     void twoOfThreeFoundAClusterWithAnIdAndTheThirdTakesItLater() {
-        environment.newestFormats();
         cluster = Cluster.unchecked(environment, List.of(S1, S2, S3)).restart(S1, S2);
         write("a");
         History founded = history(S1);
@@ -112,14 +111,7 @@ final class TwoHistoriesTest {
 
     @Test
     void anUpgradeGivesAllFoldersOneId() {
-        found(FormatLevel.FOURTH).write("a");
-        assertThat(history(S1).binds()).isFalse();
-
-        environment.newestFormats();
-        for (NodeId id : cluster.ids()) {
-            cluster.server(id).usePeers(members(S1, S2, S3));
-            cluster.crash(id).restart(id).runFor(A_WHILE);
-        }
+        upgradeOldFolders().write("a");
 
         assertThat(history(S1).binds()).isTrue();
         assertThat(List.of(history(S2), history(S3))).containsOnly(history(S1));
@@ -127,7 +119,7 @@ final class TwoHistoriesTest {
 
     @Test
     void theRecoveredServerGoesOnAndThoseThatWereGivenUpElectNoLeader() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         cluster.crash(S1, S2, S3);
         recover(S1);
         cluster.restart(S1);
@@ -147,7 +139,7 @@ final class TwoHistoriesTest {
 
     @Test
     void aLeaderThatWasElectedJustBeforeItHeardOfTheRecoveryStepsDown() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         cluster.crash(S1, S2, S3);
         recover(S1);
         cluster.restart(S2, S3);
@@ -161,7 +153,7 @@ final class TwoHistoriesTest {
 
     @Test
     void aRecoveryBesideALivingMajorityChangesNeither() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         cluster.runFor(Duration.ofSeconds(30)).crash(S1);
         recover(S1);
         write("b");
@@ -206,7 +198,7 @@ final class TwoHistoriesTest {
     /** The copies are of running servers, and S1 has lost its commit index with a power cut. */
     @Test
     void theSurvivorRefusesALaterLeaderThatLacksWhatItHasCommitted() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         List<SimDisk> copies = Stream.of(S2, S3)
                 .map(id -> cluster.server(id).disk().syncedCopy())
                 .toList();
@@ -222,7 +214,7 @@ final class TwoHistoriesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 40})
     void theSnapshotOfSuchALeaderReplacesNothing(int laterLeaders) {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         List<SimDisk> copies = Stream.of(S2, S3)
                 .map(id -> cluster.server(id).disk().syncedCopy())
                 .toList();
@@ -246,7 +238,7 @@ final class TwoHistoriesTest {
 
     @Test
     void serversThatWereRestoredFromDifferentBackupsRefuseEachOther() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         Backup early = backup(S1);
         write("b");
         Backup late = backup(S1);
@@ -265,7 +257,7 @@ final class TwoHistoriesTest {
 
     @Test
     void aServerThatWasGivenUpVotesForNoneThatHasNotHeardOfIt() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         cluster.crash(S1, S2, S3);
         recover(S1);
         cluster.restart(S1, S2).runFor(A_WHILE);
@@ -291,7 +283,7 @@ final class TwoHistoriesTest {
 
     @Test
     void theRecoveryOfAnEmptyFolderGivesNothingUp() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         empty(S1);
         cluster.restart(S1).runFor(A_WHILE).crash(S1, S2, S3);
         recover(S1);
@@ -315,7 +307,7 @@ final class TwoHistoriesTest {
 
     @Test
     void aYoungClusterGoesOnBesideAMemberThatHasFoundedItsOwn() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         empty(S1);
         cluster.server(S1).usePeers(members(S1));
 
@@ -325,14 +317,19 @@ final class TwoHistoriesTest {
     }
 
     private TwoHistoriesTest foundFive() {
-        environment.newestFormats();
         cluster = Cluster.unchecked(environment, List.of(S1, S2, S3, S4, S5)).boot();
         return this;
     }
 
-    private TwoHistoriesTest found(int level) {
-        environment.formatsUpTo(level);
+    private TwoHistoriesTest found() {
         cluster = Cluster.unchecked(environment, List.of(S1, S2, S3)).boot();
+        return this;
+    }
+
+    private TwoHistoriesTest upgradeOldFolders() {
+        cluster = Cluster.unchecked(environment, List.of(S1, S2, S3));
+        OldFolders.fill(cluster, Levels.FOURTH, environment.random());
+        cluster.boot();
         return this;
     }
 
@@ -359,7 +356,7 @@ final class TwoHistoriesTest {
     }
 
     private List<SimDisk> copiesOfStoppedCluster() {
-        found(FormatLevel.NEWEST).write("a");
+        found().write("a");
         cluster.crash(S1, S2, S3);
         List<SimDisk> copies = Stream.of(S2, S3)
                 .map(id -> cluster.server(id).disk().syncedCopy())
@@ -377,8 +374,7 @@ final class TwoHistoriesTest {
 
     private void recover(NodeId id) {
         ClusterServer server = cluster.server(id);
-        ForcedConfiguration.recover(
-                server.disk(), server.storageOptions(), members(id).atFormatLevel(FormatLevel.FOURTH));
+        ForcedConfiguration.recover(server.disk(), server.storageOptions(), members(id));
     }
 
     /** A restore needs a new cluster id, and all simulated clusters have the same. So it takes a step in between. */

@@ -77,7 +77,6 @@ final class VanishedSnapshotTest {
         Settings.Snapshots limits = new Settings.Snapshots(
                 1 << 20, 1, 1 << 20, EVERY, 0, 1, 2, 16, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
         ClusterEnvironment environment = ClusterEnvironment.of(1, Tuning.LOOSE.withSnapshots(limits));
-        environment.newestFormats();
         environment.addMachines((process, main) -> NamedMachines.of(main).with(RangeMachine.NAME, new RangeMachine()));
         return Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();
     }

@@ -44,7 +44,6 @@ final class WatchAheadTest {
 
     private static Cluster clusterWithKeys() {
         ClusterEnvironment environment = ClusterEnvironment.of(1, Tuning.ORDINARY);
-        environment.newestFormats();
         environment.addMachines(
                 (process, main) -> NamedMachines.of(main).with(CoordinationMachines.KEYS, new KeyValueMachine()));
         return Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -79,7 +80,8 @@ final class BackupTest {
     /** The log has entries of that level, which the new cluster must be able to read. */
     @Test
     void theFormatLevelOfTheOldClusterStays() throws IOException {
-        LogEntry reached = new LogEntry(new EntryId(121, 5), 0, new Payload.Reconfigure(PAIR.atFormatLevel(2)));
+        LogEntry reached =
+                new LogEntry(new EntryId(121, 5), 0, new Payload.Reconfigure(PAIR.atFormatLevel(FormatLevel.NEWEST)));
         try (Storage storage = TestFolder.open(disk)) {
             storage.log().append(storage.log().epoch(), List.of(Entries.of(List.of(reached))));
             storage.log().sync();
@@ -91,7 +93,8 @@ final class BackupTest {
 
         assertThat(List.of(disk, restored)).allSatisfy(folder -> {
             try (FolderCheck found = FolderCheck.of(folder)) {
-                assertThat(found.configuration().orElseThrow().getValue()).isEqualTo(ALONE.atFormatLevel(2));
+                assertThat(found.configuration().orElseThrow().getValue())
+                        .isEqualTo(TestFolder.forced(ALONE).atFormatLevel(FormatLevel.NEWEST));
             }
         });
     }
@@ -166,7 +169,7 @@ final class BackupTest {
             assertThat(storage.identity().storageId()).isEqualTo(815);
             assertThat(storage.hardStateStore().current())
                     .isEqualTo(new HardState(entry.term(), Optional.of(SELF), new TreeMap<>()));
-            assertThat(storage.log().configurations()).containsExactly(Map.entry(121L, PAIR));
+            assertThat(storage.log().configurations()).containsExactly(Map.entry(121L, TestFolder.forced(PAIR)));
             assertThat(storage.log().last()).isEqualTo(entry);
         }
         assertThat(ids(folder, NEW_CLUSTER).subList(0, 120)).isEqualTo(ids(disk, TestFolder.OPTIONS));
@@ -211,7 +214,7 @@ final class BackupTest {
         try (Storage storage = TestFolder.open(disk)) {
             assertThat(storage.hardStateStore().current())
                     .isEqualTo(new HardState(entry.term(), Optional.of(SELF), new TreeMap<>()));
-            assertThat(storage.log().configurations()).containsExactly(Map.entry(121L, ALONE));
+            assertThat(storage.log().configurations()).containsExactly(Map.entry(121L, TestFolder.forced(ALONE)));
         }
         assertThat(ForcedConfiguration.recover(disk, TestFolder.OPTIONS, PAIR).index())
                 .isEqualTo(122);

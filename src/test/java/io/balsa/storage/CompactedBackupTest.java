@@ -69,7 +69,7 @@ final class CompactedBackupTest {
         try (Storage storage = Storage.open(folder, NEW_CLUSTER)) {
             assertThat(storage.snapshot().orElseThrow().snapshot()).isEqualTo(SNAPSHOT);
             assertThat(storage.log().base()).isEqualTo(SNAPSHOT.last());
-            assertThat(storage.log().configurations()).containsExactly(Map.entry(121L, ALONE));
+            assertThat(storage.log().configurations()).containsExactly(Map.entry(121L, TestFolder.forced(ALONE)));
             List<Long> indexes = new ArrayList<>();
             storage.log().read(101, 121, 1 << 20).forEach(each -> indexes.add(each.index()));
             assertThat(indexes)

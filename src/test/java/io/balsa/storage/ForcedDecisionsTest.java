@@ -14,6 +14,7 @@ import io.balsa.model.Payload;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.offline.Backup;
 import io.balsa.storage.offline.FolderCheck;
@@ -28,23 +29,23 @@ import org.junit.jupiter.api.Test;
 final class ForcedDecisionsTest {
     private static final Configuration MEMBERS =
             Configuration.of(Map.of(NodeId.of("node-1"), "a1", NodeId.of("node-2"), "a2"));
-    private static final Configuration FOURTH = MEMBERS.atFormatLevel(FormatLevel.FOURTH);
+    private static final Configuration NEWEST = MEMBERS.atFormatLevel(FormatLevel.NEWEST);
     private static final Decisions OLD = new Decisions(5000, 7, false, List.of(3L, 9L)).playing("bank", 3);
 
     private final SimDisk disk = new SimDisk();
 
     @Test
     void recoverKeepsTheDecisions() throws IOException {
-        logWith(FOURTH.with(OLD));
+        logWith(NEWEST.with(OLD));
 
         ForcedConfiguration.recover(disk, TestFolder.OPTIONS, MEMBERS);
 
-        assertThat(newest(disk)).isEqualTo(FOURTH.with(OLD.afterRestore()));
+        assertThat(newest(disk)).isEqualTo(NEWEST.with(OLD.afterRestore()));
     }
 
     @Test
     void oneBackupGivesTheSameEntryOnEveryServer() throws IOException {
-        logWith(FOURTH.with(OLD));
+        logWith(NEWEST.with(OLD));
         Backup backup = new Backup(new SimDisk(), "backup");
         try (FolderCheck source = FolderCheck.of(disk)) {
             backup.save(source);
@@ -52,16 +53,16 @@ final class ForcedDecisionsTest {
         SimDisk first = new SimDisk();
         SimDisk second = new SimDisk();
 
-        assertThat(ForcedConfiguration.restore(backup, first, options("node-1"), FOURTH))
-                .isEqualTo(ForcedConfiguration.restore(backup, second, options("node-2"), FOURTH));
-        assertThat(newest(first)).isEqualTo(newest(second)).isEqualTo(FOURTH.with(OLD.afterRestore()));
+        assertThat(ForcedConfiguration.restore(backup, first, options("node-1"), NEWEST))
+                .isEqualTo(ForcedConfiguration.restore(backup, second, options("node-2"), NEWEST));
+        assertThat(newest(first)).isEqualTo(newest(second)).isEqualTo(NEWEST.with(OLD.afterRestore()));
     }
 
     @Test
     void aShardThatIsPlacedAnewKeepsItsKeys() throws IOException {
         Optional<OwnKeys> keys = Optional.of(new OwnKeys(new ShardSet("lots", 4, 3), 2));
         Sharding placed = Sharding.ofShard(new ShardOrder(0, List.of(NodeId.of("node-1"))));
-        Configuration seventh = MEMBERS.atFormatLevel(FormatLevel.SEVENTH);
+        Configuration seventh = MEMBERS.atFormatLevel(Levels.SEVENTH);
         logWith(seventh.with(OLD.with(Sharding.NONE.owning(keys))));
 
         ForcedConfiguration.recover(disk, TestFolder.OPTIONS, seventh.with(Decisions.NONE.with(placed)));
@@ -70,14 +71,13 @@ final class ForcedDecisionsTest {
     }
 
     @Test
-    void olderDataIsRaisedOnlyOnRequest() throws IOException {
-        logWith(MEMBERS.atFormatLevel(FormatLevel.THIRD));
+    void olderDataIsRaisedToTheFloor() throws IOException {
+        logWith(MEMBERS.atFormatLevel(Levels.THIRD));
 
         ForcedConfiguration.recover(disk, TestFolder.OPTIONS, MEMBERS);
-        assertThat(newest(disk)).isEqualTo(MEMBERS.atFormatLevel(FormatLevel.THIRD));
 
-        ForcedConfiguration.recover(disk, TestFolder.OPTIONS, FOURTH);
-        assertThat(newest(disk)).isEqualTo(FOURTH.with(Decisions.NONE.afterRestore()));
+        assertThat(newest(disk))
+                .isEqualTo(MEMBERS.atFormatLevel(FormatLevel.FLOOR).with(Decisions.NONE.afterRestore()));
     }
 
     private void logWith(Configuration configuration) throws IOException {

@@ -10,6 +10,7 @@ import io.balsa.model.History;
 import io.balsa.model.Lineage;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,7 +83,7 @@ final class HistoryStoreTest {
     @Test
     void fromFormatLevelFiveOnTheFileMustBeThere() throws IOException {
         try (Storage storage = open()) {
-            storage.recordFormatLevel(FormatLevel.FIFTH);
+            storage.recordFormatLevel(Levels.FIFTH);
         }
         disk.delete(HistoryStore.FILE);
 
@@ -103,8 +104,8 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void fromFormatLevelSixOnACommitTakesOneSyncAndSurvivesAPowerCut() throws IOException {
-        Storage storage = withEntries(FormatLevel.SIXTH);
+    void fromTheFloorOnACommitTakesOneSyncAndSurvivesAPowerCut() throws IOException {
+        Storage storage = withEntries(FormatLevel.FLOOR);
         int before = syncs();
 
         LongStream.rangeClosed(1, 3).forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
@@ -121,7 +122,7 @@ final class HistoryStoreTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void aTornSlotLeavesTheCommitBefore(int commits) throws IOException {
-        try (Storage storage = withEntries(FormatLevel.SIXTH)) {
+        try (Storage storage = withEntries(FormatLevel.FLOOR)) {
             LongStream.rangeClosed(1, commits)
                     .forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
         }
@@ -133,7 +134,7 @@ final class HistoryStoreTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
     void theLossOfBothSlotsIsDamage(int commits) throws IOException {
-        try (Storage storage = withEntries(FormatLevel.SIXTH)) {
+        try (Storage storage = withEntries(FormatLevel.FLOOR)) {
             LongStream.rangeClosed(1, commits)
                     .forEach(index -> storage.historyStore().saveCommitted(new EntryId(index, 3)));
         }
@@ -147,7 +148,7 @@ final class HistoryStoreTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDiskWithoutRoomForTheSlotsStillSaves(boolean copiesOnWrite) throws IOException {
-        try (Storage storage = withEntries(FormatLevel.SIXTH)) {
+        try (Storage storage = withEntries(FormatLevel.FLOOR)) {
             disk.copyOnWrite(copiesOnWrite);
             disk.full(true);
 
@@ -160,8 +161,8 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void belowFormatLevelSixTheFileStaysReadableForOlderVersions() throws IOException {
-        try (Storage storage = withEntries(FormatLevel.FIFTH)) {
+    void belowTheFloorTheFileStaysReadableForOlderVersions() throws IOException {
+        try (Storage storage = withEntries(Levels.FIFTH)) {
             storage.historyStore().saveCommitted(FIRST);
         }
 

@@ -16,7 +16,6 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log that has lost its end is not taken for a shorter one. {@link CrashTest} shows that no crash looks so. */
@@ -103,18 +102,13 @@ final class LogEndTest {
         assertThat(TestFolder.open(disk).log().last().index()).isBetween(1L, LAST - 1L);
     }
 
-    static List<Release> releases() throws IOException {
-        return List.of(Release.V1_0_0, Release.last());
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void aReleaseOpensTheFolderAndMayShortenItsLog(Release release, @TempDir Path folder) throws Exception {
+    @Test
+    void theLastReleaseOpensTheFolderAndMayShortenItsLog(@TempDir Path folder) throws Exception {
         try (Storage storage = TestFolder.open(new FileDisk(folder))) {
             write(storage.log(), 1, LAST);
         }
 
-        truncateWith(release, folder, 100);
+        truncateWith(Release.last(), folder, 100);
 
         FileDisk files = new FileDisk(folder);
         try (Storage storage = TestFolder.open(files)) {

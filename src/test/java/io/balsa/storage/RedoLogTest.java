@@ -3,7 +3,7 @@ package io.balsa.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.disk.SimDisk.Operation;
 import io.balsa.sim.fixture.TailDamage;
@@ -40,7 +40,7 @@ final class RedoLogTest {
 
     @Test
     void aFolderThatAnOlderVersionCanOpenNeverDependsOnIt() throws IOException {
-        node.at(FormatLevel.SIXTH).boot().appendTogether(10);
+        node.at(Levels.SIXTH).boot().appendTogether(10);
 
         assertThat(node.marked()).isZero();
         assertThat(node.redo().names()).isEmpty();

@@ -8,8 +8,8 @@ import io.balsa.journal.RedoWriter;
 import io.balsa.journal.SharedSync;
 import io.balsa.measure.Measures;
 import io.balsa.measure.Stopwatch;
-import io.balsa.model.FormatLevel;
 import io.balsa.protocol.Local;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.server.ProcessDisk;
@@ -38,7 +38,7 @@ final class ScriptedJournals {
     private final SplittableRandom random;
     private final SimDisk redo = new SimDisk();
     private final List<ScriptedShard> shards;
-    private int formatLevel = FormatLevel.SEVENTH;
+    private int formatLevel = Levels.SEVENTH;
     private SimProcess process = SimProcess.NONE;
     private Optional<Throwable> failure = Optional.empty();
 

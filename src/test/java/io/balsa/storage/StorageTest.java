@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ final class StorageTest {
         try (Storage storage = TestFolder.open(disk)) {
             storage.recordFormatLevel(FormatLevel.FIRST);
             assertThat(storage.identity().formatVersion()).isEqualTo(1);
-            storage.recordFormatLevel(FormatLevel.SECOND);
+            storage.recordFormatLevel(Levels.SECOND);
         }
         try (Storage storage = TestFolder.open(disk)) {
             assertThat(storage.identity().formatVersion()).isEqualTo(3);

@@ -1,7 +1,10 @@
 package io.balsa.storage;
 
+import io.balsa.model.Configuration;
+import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -46,5 +49,10 @@ final class TestFolder {
     static LogEntry entry(long index, long term) {
         byte[] command = (index + "@" + term + " of a command").getBytes(StandardCharsets.US_ASCII);
         return new LogEntry(new EntryId(index, term), 0, new Payload.Command(0, 0, 0, command));
+    }
+
+    /** Returns what a restore or a recovery appends to an old log for these members. */
+    static Configuration forced(Configuration members) {
+        return members.atFormatLevel(FormatLevel.FLOOR).with(Decisions.NONE.afterRestore());
     }
 }

@@ -29,9 +29,8 @@ final class NodeStatesTest {
     }
 
     @Test
-    void noVersionIsRaisedBesideAMachineWithoutVersionsOrBelowTheFourthLevel() {
+    void noVersionIsRaisedBesideAMachineWithoutVersions() {
         assertThat(areUpgraded(member(4, 4, bank(1, 2)), member(4, 4))).isTrue();
-        assertThat(areUpgraded(member(3, 3, bank(1, 2)))).isTrue();
     }
 
     private static boolean areUpgraded(Status... members) {

@@ -149,15 +149,6 @@ final class TypedClusterTest {
     }
 
     @Test
-    void codeWithoutVersionOneNeedsTheFormatThatNamesVersions() {
-        assertThatThrownBy(() -> TestCluster.of(Adder.only(5))
-                        .nodes(1)
-                        .setting("raft.format-level", 3)
-                        .start())
-                .hasMessageContaining("remove raft.format-level");
-    }
-
-    @Test
     void aMigrationThatThrowsEndsTheNodeAndLosesNothing() {
         try (TestCluster cluster =
                 TestCluster.of(() -> Adder.upTo(1)).nodes(1).allowFailures().start()) {

@@ -1,6 +1,5 @@
 package io.balsa.testkit;
 
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
@@ -88,8 +87,7 @@ final class NodeStates {
     /** Returns whether all members use the newest format level and the newest versions that they have in common. */
     static boolean areUpgraded(List<Status> all) {
         int level = all.stream().mapToInt(own -> formats(own).agreed()).min().orElseThrow();
-        return all.stream().allMatch(own -> formats(own).cluster() >= level)
-                && (level < FormatLevel.FOURTH || runNewestCommonVersions(all));
+        return all.stream().allMatch(own -> formats(own).cluster() >= level) && runNewestCommonVersions(all);
     }
 
     private static boolean runNewestCommonVersions(List<Status> all) {

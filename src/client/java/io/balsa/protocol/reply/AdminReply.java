@@ -99,8 +99,8 @@ public sealed interface AdminReply {
      * @param versions of its state machines that have versions
      * @param store its state on disk; missing when it has none
      * @param shards the sets of its cluster; only in the main group, and missing when there is none
-     * @param allSets replaces {@code shards} if a set has more shards than a client of 1.1.0 can read
-     * @param removedSets the names of the sets that were removed; missing when there is none, and before 1.3.0
+     * @param allSets replaces {@code shards} if a node of 1.3.0 has a set of more than 100 shards
+     * @param removedSets the names of the sets that were removed; missing when there is none
      */
     record Replica(
             long generation,
@@ -149,8 +149,8 @@ public sealed interface AdminReply {
                     alarms,
                     versions,
                     store,
-                    sets.map(all -> all.stream().map(ShardSet::forFifthLevel).toList()),
-                    sets.filter(all -> all.stream().anyMatch(ShardSet::needsSixthLevel)),
+                    sets,
+                    Optional.empty(),
                     Optional.of(removed).filter(names -> !names.isEmpty()));
         }
 
@@ -231,13 +231,8 @@ public sealed interface AdminReply {
      * @param cluster the {@link io.balsa.model.FormatLevel} that the cluster has reached
      * @param newest the newest level that this server can read
      * @param agreed the newest level that this server's settings allow
-     * @param bundles whether this server can read a message with commands of several sessions; if missing, it cannot
      */
-    record FormatLevels(int cluster, int newest, int agreed, Optional<Boolean> bundles) {
-        public FormatLevels(int cluster, int newest, int agreed) {
-            this(cluster, newest, agreed, Optional.empty());
-        }
-    }
+    record FormatLevels(int cluster, int newest, int agreed) {}
 
     /**
      * @param voter whether its vote counts

@@ -89,7 +89,7 @@ public sealed interface EffectRequest {
     /**
      * The command that says that answers were handed to their clients. They stay for repetitions while there is room.
      */
-    record HandedOver(List<Ticket> tickets) implements OfSixthLevel {
+    record HandedOver(List<Ticket> tickets) implements ClientNews {
         @Override
         public byte[] encode() {
             return Words.joinTickets("HandedOver", tickets);
@@ -97,7 +97,7 @@ public sealed interface EffectRequest {
     }
 
     /** The leader's command that ends the waits of the stashed commands with these indexes. */
-    record Abandon(List<Long> indexes) implements OfSixthLevel {
+    record Abandon(List<Long> indexes) implements ClientNews {
         @Override
         public byte[] encode() {
             return Words.join("Abandon", indexes.toArray());
@@ -110,7 +110,7 @@ public sealed interface EffectRequest {
      * @param position of that event, or 0 for the first one that the reader has not confirmed
      * @param problem is shortened, and keeps only the printable characters of ASCII
      */
-    record Stuck(String reader, long position, String problem) implements OfSixthLevel {
+    record Stuck(String reader, long position, String problem) implements ClientNews {
         private static final int LONGEST_PROBLEM = 200;
 
         public Stuck {
@@ -126,8 +126,8 @@ public sealed interface EffectRequest {
         }
     }
 
-    /** A command that a state machine refuses below format level 6, as a node of 1.1.0 does. */
-    sealed interface OfSixthLevel extends EffectRequest {}
+    /** A command that needs {@link io.balsa.model.FormatLevel.Rules#tracksClients}. */
+    sealed interface ClientNews extends EffectRequest {}
 
     /** The command that ends the wait of a stashed command, and keeps its answer for a client that asks again. */
     record EndWait(Ticket ticket) implements EffectRequest {

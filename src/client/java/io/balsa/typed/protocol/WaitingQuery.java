@@ -25,7 +25,7 @@ public final class WaitingQuery {
         return marked(MARK, query);
     }
 
-    /** Marks a query that gets {@link #notReady} unless its condition holds. A node of 1.1.0 refuses it. */
+    /** Marks a query that gets {@link #notReady} unless its condition holds. */
     public static byte[] onlyIfReady(byte[] query) {
         return marked(ONLY_IF_READY, query);
     }

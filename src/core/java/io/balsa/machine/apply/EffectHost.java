@@ -14,6 +14,7 @@ import io.balsa.machine.session.CommandResult;
 import io.balsa.machine.session.Sessions;
 import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.OwnKeys;
@@ -64,8 +65,8 @@ final class EffectHost {
         }
     }
 
-    void formatLevel(int level) {
-        machines.forEach(one -> one.effects().atFormatLevel(level));
+    void use(Rules rules) {
+        machines.forEach(one -> one.effects().use(rules));
     }
 
     /** Applies a command that this node refused before its restart; see {@link KeptEffects#replaysRefusal}. */

@@ -12,7 +12,7 @@ import io.balsa.machine.session.Sessions;
 import io.balsa.machine.version.ReplayCheck;
 import io.balsa.machine.version.VersionChanges;
 import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.LogEntry;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.Payload;
@@ -31,7 +31,7 @@ final class ReplicatedState {
     private final ReplayCheck replay;
     private final EffectHost effects;
     private final IgnoredCommands ignored;
-    private int formatLevel;
+    private Rules rules;
     private long lastChange;
 
     ReplicatedState(
@@ -51,7 +51,7 @@ final class ReplicatedState {
         this.replay = new ReplayCheck(context.parts(), context.log());
         this.effects = new EffectHost(context, sessions, store);
         this.ignored = new IgnoredCommands(machine.members());
-        useFormats(FormatLevel.FIRST, 0);
+        useFormats(Rules.OF_FIRST, 0);
     }
 
     EffectHost effects() {
@@ -71,7 +71,7 @@ final class ReplicatedState {
         ignored.restored(snapshot.last().index());
         lastChange = snapshot.last().index();
         store.restore(snapshot, () -> {
-            useFormats(snapshot.members().formatLevel(), snapshot.last().index());
+            useFormats(snapshot.members().rules(), snapshot.last().index());
             useKeys(snapshot.members());
             generations.use(snapshot.members().decisions(), snapshot.last().index());
             snapshots.restore(snapshot, versions);
@@ -131,7 +131,7 @@ final class ReplicatedState {
             sessions.close(close.session());
             replies.closed(entry.id());
         } else if (payload instanceof Payload.Reconfigure change) {
-            useFormats(change.configuration().formatLevel(), entry.index());
+            useFormats(change.configuration().rules(), entry.index());
             useKeys(change.configuration());
             sessions.use(change.configuration());
             poison.applied(entry, change.configuration(), suspend);
@@ -151,7 +151,7 @@ final class ReplicatedState {
 
     /** Returns the lifetime for the answer to a client; empty when commands can't name a machine. */
     private Optional<Long> expiryFor(Payload.OpenSession open) {
-        return formatLevel >= FormatLevel.THIRD && machine.group().isPresent()
+        return rules.hasNamedMachines() && machine.group().isPresent()
                 ? Optional.of(open.expireAfterMillis())
                 : Optional.empty();
     }
@@ -162,10 +162,10 @@ final class ReplicatedState {
         machine.aware().ownKeys(keys);
     }
 
-    private void useFormats(int level, long index) {
-        formatLevel = level;
-        store.formatLevel(level);
-        effects.formatLevel(level);
-        machine.aware().formatLevel(level, index);
+    private void useFormats(Rules next, long index) {
+        rules = next;
+        store.use(next);
+        effects.use(next);
+        machine.aware().formatLevel(next.level(), index);
     }
 }

@@ -11,7 +11,7 @@ import io.balsa.machine.context.DiskParts;
 import io.balsa.machine.context.Task;
 import io.balsa.machine.quota.StoreUsage;
 import io.balsa.model.EngineReserve;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.AppliedCommands;
@@ -254,12 +254,8 @@ public final class StoreHost {
         return inUse;
     }
 
-    /**
-     * Sets the format level. Below level 4 a snapshot holds all pairs itself, because older versions know no snapshots
-     * with files.
-     */
-    public void formatLevel(int level) {
-        withFiles = inUse && level >= FormatLevel.FOURTH;
+    public void use(Rules rules) {
+        withFiles = inUse && rules.listsFiles();
     }
 
     /** Returns whether the state may be read. If not, it is damaged or half restored. */

@@ -34,7 +34,6 @@ final class BackgroundQueries {
     private final StoreHost store;
     private final ApplierContext context;
     private final OnApplier applier;
-    private final UnmarkedQueries unmarked;
     private final LongSupplier nanos;
     private final int readers;
     private final long longestRun;
@@ -98,7 +97,6 @@ final class BackgroundQueries {
         this.longestRun = parts.disk().settings().maxQueryTime().toNanos();
         this.longestWait = Math.min(longestRun, QueryQueue.LONGEST_WAIT.toNanos());
         this.applier = applier;
-        this.unmarked = new UnmarkedQueries(parts.machine().members());
     }
 
     boolean isNeededFor(ClientRequest.Query query) {
@@ -153,7 +151,7 @@ final class BackgroundQueries {
     private void start(PendingQuery query, QueryAnswers answers) {
         IdentityHashMap<byte[], Function<FrozenStore, byte[]>> steps = new IdentityHashMap<>();
         for (byte[] one : query.query().queries()) {
-            store.queryInBackground(unmarked.marked(query.query(), one)).ifPresent(step -> steps.put(one, step));
+            store.queryInBackground(one).ifPresent(step -> steps.put(one, step));
         }
         FrozenStore view = store.freeze();
         Running reader = new Running(query, view, nanos.getAsLong());

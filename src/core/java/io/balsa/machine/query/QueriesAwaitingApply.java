@@ -58,7 +58,6 @@ public final class QueriesAwaitingApply {
     private final UnansweredQueries open;
     private final StoreHost store;
     private final BackgroundQueries inBackground;
-    private final UnmarkedQueries unmarked;
     private final FrameLimit limit;
     private final Logger log;
     private final QueriesAwaitingChange waitingForChange;
@@ -102,7 +101,6 @@ public final class QueriesAwaitingApply {
         this.open = parts.queries();
         this.store = store;
         this.log = context.log();
-        this.unmarked = new UnmarkedQueries(machine.members());
         this.inBackground = new BackgroundQueries(store, context, new Readers());
         this.waitingForChange = new QueriesAwaitingChange(
                 open, this::answer, client -> client.ref().path().address());
@@ -315,7 +313,7 @@ public final class QueriesAwaitingApply {
         }
         QueryAnswers answers = new QueryAnswers(query, applied, limit);
         tellCircumstances(query);
-        answers.fill(wanted, one -> answerOne(unmarked.marked(query, one)));
+        answers.fill(wanted, this::answerOne);
         return isAnswerable(query, true) ? Optional.of(answers) : Optional.empty();
     }
 

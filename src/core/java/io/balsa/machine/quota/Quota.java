@@ -9,7 +9,6 @@ import io.balsa.machine.Stored;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.RefusedCommand.Cause;
@@ -67,10 +66,10 @@ public final class Quota {
     /** Uses the limits of a configuration, from the entry that holds it on. */
     public void use(Configuration configuration) {
         Decisions decisions = configuration.decisions();
-        boolean hasQuota = configuration.formatLevel() >= FormatLevel.FOURTH;
+        boolean hasQuota = configuration.rules().hasQuota();
         fixedLimit = hasQuota ? decisions.quotaBytes() : 0;
         limit = hasQuota ? decisions.limits().heapBytes() : 0;
-        gauges.enable(configuration.formatLevel() >= FormatLevel.EIGHTH);
+        gauges.enable(configuration.rules().measuresState());
         machines.all().forEach(machine -> machine.aware().limitCache(share()));
         limitDisk(new DiskQuota(
                 decisions.limits().diskBytes(), decisions.diskQuota().keyValues()));

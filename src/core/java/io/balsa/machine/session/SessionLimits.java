@@ -20,8 +20,8 @@ import java.util.Optional;
  * contains. The least recently used sessions are removed first. A session that holds something is not removed for the
  * sake of others: when the replies are too large, it loses only those that were kept for it.
  *
- * <p>From {@link FormatLevel#FOURTH} on, one client cannot take the room of all others. A tenth of the table is
- * reserved for sessions that hold nothing. Barely used sessions are removed before others, and small replies are
+ * <p>With {@link FormatLevel.Rules#evictsFairly}, one client cannot take the room of all others. A tenth of the table
+ * is reserved for sessions that hold nothing. Barely used sessions are removed before others, and small replies are
  * spared.
  */
 final class SessionLimits {
@@ -33,10 +33,9 @@ final class SessionLimits {
     /** The sessions by id, least recently used first. */
     private final Map<Long, Session> table;
 
-    /** Whether the rules of format level 4 apply. */
     private boolean fair;
 
-    /** The limit in the last entry that opened a session; 0 if no entry has done so at format level 4. */
+    /** The limit in the last entry that opened a session; 0 if no entry has done so under the fair rules. */
     private int maxSessions;
 
     private long maxReplyBytes = Payload.OpenSession.UNLIMITED;
@@ -50,7 +49,7 @@ final class SessionLimits {
     }
 
     void use(Configuration configuration) {
-        fair = configuration.formatLevel() >= FormatLevel.FOURTH;
+        fair = configuration.rules().evictsFairly();
         quota.use(configuration);
     }
 
@@ -123,7 +122,7 @@ final class SessionLimits {
         }
     }
 
-    /** Returns how many sessions may be open at format level 4. */
+    /** Returns how many sessions may be open under the fair rules. */
     private int capacity() {
         return Math.min(maxSessions, quota.maxSessions());
     }

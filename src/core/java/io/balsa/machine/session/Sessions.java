@@ -6,7 +6,6 @@ import io.balsa.machine.SessionMachine;
 import io.balsa.machine.quota.StateGauges;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Invariant;
 import io.balsa.model.Payload;
 import io.balsa.model.SkipCause;
@@ -154,7 +153,7 @@ public final class Sessions {
 
     /** Uses the format level and the decisions of a configuration, from the entry that holds it on. */
     public void use(Configuration configuration) {
-        keepsOrder = configuration.formatLevel() >= FormatLevel.EIGHTH;
+        keepsOrder = configuration.rules().keepsOrder();
         limits.use(configuration);
     }
 

@@ -7,7 +7,7 @@ import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.OwnKeys;
@@ -37,7 +37,7 @@ public final class ReplayTrial implements Consumer<LogEntry> {
     /** A repetition of a refused command never reaches the state machine, so the file does not list it. */
     private final Set<Integer> refusedHashes = new HashSet<>();
 
-    private int formatLevel;
+    private Rules rules;
 
     /**
      * @param first the configuration before the first entry; empty if the log begins there
@@ -48,7 +48,7 @@ public final class ReplayTrial implements Consumer<LogEntry> {
         this.machines = HostedMachines.of(all);
         this.versioned = machines.versioned();
         this.before = before;
-        this.formatLevel = first.map(Configuration::formatLevel).orElse(FormatLevel.FIRST);
+        this.rules = first.map(Configuration::rules).orElse(Rules.OF_FIRST);
         use(first.map(Configuration::decisions).orElse(Decisions.NONE));
     }
 
@@ -64,7 +64,7 @@ public final class ReplayTrial implements Consumer<LogEntry> {
     public void accept(LogEntry entry) {
         long index = entry.id().index();
         if (entry.payload() instanceof Payload.Reconfigure next) {
-            formatLevel = next.configuration().formatLevel();
+            rules = next.configuration().rules();
             use(next.configuration().decisions());
         } else if (entry.payload() instanceof Payload.Command one && before.has(index) && !skipped.contains(index)) {
             read(index, one.command());
@@ -75,7 +75,7 @@ public final class ReplayTrial implements Consumer<LogEntry> {
         Encoding encoding = encodings.get(MachineAddress.isIn(command) ? MachineAddress.name(command) : Digests.MAIN);
         Optional<Boolean> decodes = Optional.ofNullable(encoding)
                 .flatMap(typed ->
-                        typed.decodes().inReplay(machines.contentOf(command), formatLevel, before.wasRefused(index)));
+                        typed.decodes().inReplay(machines.contentOf(command), rules, before.wasRefused(index)));
         if (decodes.equals(Optional.of(true)) && before.wasRefused(index) && !isForeign(encoding, command)) {
             throw ReplayCheck.wouldApply(index);
         } else if (before.wasRefused(index)) {

@@ -72,21 +72,11 @@ public final class AdminAnswers {
 
     public void onTransfer(AdminRequest.Transfer request) {
         Optional<Refusal> refusal = Optional.of(Refusal.NOT_LEADER);
-        refuseUnlessCompleted(request, new AdminReply.Transferred(request.request(), node.currentTerm(), refusal));
+        request.replyTo().tell(new AdminReply.Transferred(request.request(), node.currentTerm(), refusal));
     }
 
     public void onChangeMembers(AdminRequest.ChangeMembers request) {
         Optional<MembersChanged.Refusal> refusal = Optional.of(MembersChanged.Refusal.NOT_LEADER);
-        refuseUnlessCompleted(
-                request, new MembersChanged(request.request(), node.log().configurationIndex(), refusal));
-    }
-
-    /**
-     * Refuses the request, unless this server completed the same request while it was leader. Then it repeats that
-     * answer, which may have been lost.
-     */
-    private void refuseUnlessCompleted(AdminRequest request, AdminReply refusal) {
-        request.replyTo()
-                .tell(node.completedAdminRequests().repeatedAnswer(request).orElse(refusal));
+        request.replyTo().tell(new MembersChanged(request.request(), node.log().configurationIndex(), refusal));
     }
 }

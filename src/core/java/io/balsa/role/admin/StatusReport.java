@@ -56,8 +56,7 @@ public final class StatusReport {
                 Optional.of(new AdminReply.FormatLevels(
                         node.committedConfiguration().formatLevel(),
                         node.replica().formats().newest(),
-                        node.replica().formats().agreed(),
-                        Optional.of(true))),
+                        node.replica().formats().agreed())),
                 Optional.of(node.replica().status()));
     }
 

@@ -1,7 +1,9 @@
 package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.HistoryTag.Claim;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
 import io.balsa.role.history.OwnHistory;
 import io.balsa.role.state.Node;
@@ -16,6 +18,7 @@ public final class ClientAdmission {
     private final Node node;
     private final HistoryAdmission histories;
     private final Target own;
+    private boolean hasReportedOldClient;
 
     public ClientAdmission(Node node) {
         this.node = node;
@@ -31,6 +34,16 @@ public final class ClientAdmission {
      */
     public boolean isForeign(Target target, boolean leads) {
         return !target.fits(own) || isOfOtherHistory(target.position()) || (leads && isBehind(target));
+    }
+
+    /** Only its queries show that a client is too old. A reply cannot say why, so this server logs it once. */
+    public boolean refusesAsTooOld(ClientRequest.Query query) {
+        boolean isTooOld = query.marksAllShards().isEmpty();
+        if (isTooOld && !hasReportedOldClient) {
+            hasReportedOldClient = true;
+            node.logger().warn("{} refuses a query: {}", node.id(), FormatLevel.OLD_CLIENT);
+        }
+        return isTooOld;
     }
 
     private boolean isOfOtherHistory(Optional<Claim> position) {

@@ -1,7 +1,10 @@
 package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
+import io.balsa.model.HostName;
+import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.Edition;
 import io.balsa.protocol.Hello;
@@ -12,6 +15,8 @@ import io.balsa.role.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Tells the peers which server this is, in a {@link Hello}. {@link PeerAdmission} reads the greetings of the peers. */
 @InternalApi
@@ -21,7 +26,7 @@ public final class Greetings {
     private final Node node;
     private final Joining joining;
     private final Vouching vouching;
-    private final FirstMembers firstMembers;
+    private final long firstMembers;
     private long trustedAt;
     private boolean ownDiskReported;
 
@@ -29,7 +34,7 @@ public final class Greetings {
         this.vouching = vouching;
         this.node = node;
         this.joining = joining;
-        this.firstMembers = new FirstMembers(node.settings().bootstrap());
+        this.firstMembers = fingerprint(node.settings().bootstrap());
         this.trustedAt = node.clock().now();
     }
 
@@ -52,7 +57,7 @@ public final class Greetings {
         Optional<Edition> edition = vouching.edition(); // first, so that the content is no older
         return new Hello(
                 to,
-                firstMembers.toldTo(to.to()),
+                firstMembers,
                 isFresh(),
                 node.settings().address(),
                 node.replica().priority(),
@@ -64,8 +69,18 @@ public final class Greetings {
                 edition);
     }
 
-    public FirstMembers firstMembers() {
+    /** The fingerprint of the configured first members. Servers with empty logs must have the same one. */
+    long firstMembers() {
         return firstMembers;
+    }
+
+    /** Hashes the text that the last release hashes. It is the same however the hosts are written. */
+    static long fingerprint(Configuration configured) {
+        SortedMap<NodeId, String> members = new TreeMap<>(configured.members());
+        members.replaceAll((member, address) -> HostName.canonicalIn(address));
+        String text = "Configuration[members=" + members + ", voters=" + members.keySet()
+                + ", outgoing=[], leaving=[], storageIds={}]";
+        return text.hashCode();
     }
 
     /**

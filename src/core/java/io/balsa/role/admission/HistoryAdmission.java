@@ -1,7 +1,5 @@
 package io.balsa.role.admission;
 
-import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.History;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.HistoryTag.Claim;
@@ -34,7 +32,7 @@ final class HistoryAdmission {
     /** Whether the greeting may be read. If not, {@link OtherHistories#differenceOf} says why. */
     boolean admits(Hello hello) {
         NodeId peer = hello.sender().from();
-        hello.sender().history().ifPresentOrElse(tag -> compare(peer, tag), () -> compareOlderVersion(hello));
+        hello.sender().history().ifPresent(tag -> compare(peer, tag));
         boolean same = others.differenceOf(peer).isEmpty();
         if (same) {
             node.peers().link(peer).onSameHistory(hello);
@@ -47,10 +45,9 @@ final class HistoryAdmission {
      * {@link OtherHistories}.
      */
     boolean admits(Rpc rpc) {
-        Optional<HistoryTag> tag = rpc.sender().history();
-        tag.ifPresent(shown -> compare(rpc.from(), shown));
+        rpc.sender().history().ifPresent(shown -> compare(rpc.from(), shown));
         boolean mayLead = !wantsToLead(rpc) || mayLead(rpc);
-        return mayLead && others.differenceOf(rpc.from()).isEmpty() && (tag.isPresent() || !isUnexplained(rpc.from()));
+        return mayLead && others.differenceOf(rpc.from()).isEmpty();
     }
 
     /**
@@ -168,44 +165,6 @@ final class HistoryAdmission {
     /** Notes that a leader lacks an entry that is committed here. */
     void onContradiction(NodeId leader, long index) {
         others.add(leader, parted("it leads without the committed entry " + index), own.history());
-    }
-
-    /**
-     * Judges the greeting of a server that predates format level 5, and so does not name its history. If this server's
-     * history has an id, the peer may still share it: when the peer's log is empty, when it is a learner, or when its
-     * data folder is known here. This server then gives up the id, which the peer cannot store.
-     */
-    private void compareOlderVersion(Hello hello) {
-        NodeId peer = hello.sender().from();
-        Configuration members = node.configuration();
-        others.remove(peer);
-        if (own.isBlank()) {
-            if (hello.showsCommitted()) {
-                own.hearOf(History.NONE);
-            }
-        } else if (own.history().excludesUnnamed()) {
-            boolean mayShare = members.formatLevel() < FormatLevel.FIFTH && members.isMember(peer);
-            if (mayShare && (hello.fresh() || members.isLearner(peer) || isFolderKnown(hello))) {
-                own.giveUpId();
-            } else if (own.history().settled() && (mayShare || hello.showsCommitted())) {
-                others.add(peer, otherId(History.NONE), History.NONE);
-            }
-        }
-    }
-
-    private boolean isFolderKnown(Hello hello) {
-        return node.folderOf(hello.sender().from())
-                .equals(Optional.of(hello.sender().storage()));
-    }
-
-    /**
-     * Whether this server must wait for a greeting before it admits a peer without a tag. Until then it cannot tell
-     * whether the peer's log belongs to another history.
-     */
-    private boolean isUnexplained(NodeId peer) {
-        return !own.isBlank()
-                && own.history().excludesUnnamed()
-                && node.peers().lastHello(peer).isEmpty();
     }
 
     private String otherId(History other) {

@@ -87,6 +87,9 @@ public final class PeerAdmission {
      * lacks, so that it is sent them, but it counts toward no quorum.
      */
     public boolean isForeign(Rpc rpc) {
+        if (rpc instanceof Rpc.Response && mayBeBelowFloor(rpc.from())) {
+            return true;
+        }
         if (isProven(rpc.sender()) && !histories.admits(rpc)) {
             reportOtherHistory(rpc.from());
             if (histories.leadsNewFounding(rpc)) {
@@ -103,6 +106,17 @@ public final class PeerAdmission {
             catchUp.note(rpc);
         }
         return !accepted;
+    }
+
+    /**
+     * Whether the peer must first say which release it runs. A leader raises an older log to the floor without asking,
+     * so it must not count the votes or the answers of an older release.
+     */
+    private boolean mayBeBelowFloor(NodeId peer) {
+        return node.configuration().rules().isBelowFloor()
+                && node.log().holdsConfiguration()
+                && node.peers().knows(peer)
+                && node.peers().lastHello(peer).isEmpty();
     }
 
     private static boolean reliesOnMemory(Rpc rpc) {
@@ -260,7 +274,7 @@ public final class PeerAdmission {
         if (!isOurs(hello.sender())) {
             return true;
         }
-        boolean differs = member && !greetings.firstMembers().agrees(peer, hello.bootstrap());
+        boolean differs = member && hello.bootstrap() != greetings.firstMembers();
         if (hello.fresh() && greetings.isFresh() && differs) {
             misconfigured.add(peer);
             report(peer, differingMembers() + " and both logs are empty; give all nodes the same " + membersKey());

@@ -1,7 +1,6 @@
 package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Edition;
 import io.balsa.protocol.Local;
@@ -20,7 +19,7 @@ import java.util.function.LongSupplier;
  * Lets the server of a shard rest while the pulses of the nodes vouch for its peers. Every message starts the ticks
  * again, and only a tick that has found no work ends them.
  *
- * <p>Only sound voters at format level 6 take part. Any other server, and the main group, sends and gets heartbeats and
+ * <p>Only sound voters take part. Any other server, and the main group, sends and gets heartbeats and
  * greetings at every interval.
  */
 @InternalApi
@@ -44,8 +43,6 @@ public final class Vouching {
     /** Whether this server takes part. */
     public boolean isOn() {
         return presence.isPresent()
-                && (node.configuration().formatLevel() >= FormatLevel.SIXTH
-                        || presence.get().host().allowsPulses())
                 && node.memberStatus().isVoter()
                 && node.replica().eligibility(node.id()) == Replica.Eligibility.ELIGIBLE;
     }

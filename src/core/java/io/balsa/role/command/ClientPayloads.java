@@ -32,17 +32,6 @@ public final class ClientPayloads {
         return commands;
     }
 
-    static List<Payload> of(ClientRequest.Bundle request, boolean mayOvertake) {
-        List<Payload> commands = new ArrayList<>(request.commands().length);
-        for (int i = 0; i < request.commands().length; i++) {
-            long session = request.sessions()[i];
-            long sequence = session == 0 ? 0 : request.sequences()[i];
-            long floor = Math.max(0, request.firstUnacknowledged()[i]);
-            commands.add(new Payload.Command(session, sequence, mayOvertake ? -floor : floor, request.commands()[i]));
-        }
-        return commands;
-    }
-
     /** @param random the source of the session's id */
     public static Payload of(ClientRequest.OpenSession request, Settings.Sessions limits, long random) {
         long longest = limits.expireAfter().toMillis();

@@ -3,7 +3,6 @@ package io.balsa.role.command;
 import io.balsa.InternalApi;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.Entries;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Urgency;
@@ -41,13 +40,8 @@ public final class Proposals {
         return ClientPayloads.of(request, mayOvertake);
     }
 
-    /** The commands of several sessions have one answer, so none of them can be sent back to wait for its turn. */
-    public List<Payload> payloadsOf(ClientRequest.Bundle request) {
-        return ClientPayloads.of(request, keepsOrder());
-    }
-
     private boolean keepsOrder() {
-        return node.committedConfiguration().formatLevel() >= FormatLevel.EIGHTH;
+        return node.committedConfiguration().rules().keepsOrder();
     }
 
     /**

@@ -4,7 +4,6 @@ import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.PreVote;
@@ -103,20 +102,6 @@ public final class Founding {
         return !node.log().isEmpty() || !(node.history().awaitsLog() || isListening());
     }
 
-    /** Whether a cluster that this server founds now gets an id at once: no founder is known that could not keep it. */
-    public boolean givesId() {
-        return node.settings().membership().formatLevel() >= FormatLevel.FIFTH
-                && founders().stream()
-                        .filter(node.peers()::knows)
-                        .map(node.peers()::link)
-                        .noneMatch(link ->
-                                link.isUntagged() || link.lastHello().stream().anyMatch(Founding::holdsBack));
-    }
-
-    private static boolean holdsBack(Hello hello) {
-        return hello.formats().orElse(Hello.Formats.FIRST).agreed() < FormatLevel.FIFTH;
-    }
-
     private static boolean isFromEmptyCandidate(Rpc request) {
         return (request instanceof RequestVote.Request vote && vote.last().equals(EntryId.NONE))
                 || (request instanceof PreVote.Request ask && ask.last().equals(EntryId.NONE));
@@ -165,24 +150,7 @@ public final class Founding {
     /** The evidence that a cluster exists or may exist. */
     private Optional<String> obstacle() {
         Optional<String> ofDiscovery = isPending() ? obstacleOfDiscovery() : Optional.empty();
-        return ofDiscovery
-                .or(() -> node.history().awaitsLog() ? Optional.of(AWAITS_LOG) : Optional.empty())
-                .or(this::olderFounderWithLog);
-    }
-
-    /**
-     * Returns a reason not to found a cluster if a founder of an older version has a log. Such a founder may have
-     * committed entries without saying so: it reports them only when it has applied them, and for that it needs a
-     * leader.
-     */
-    private Optional<String> olderFounderWithLog() {
-        return founders().stream()
-                .filter(founder -> node.settings().membership().listenBeforeFounding())
-                .filter(founder -> !node.peers().isQuiet(founder)
-                        && node.peers().link(founder).isUntagged())
-                .filter(founder -> node.peers().lastHello(founder).stream().anyMatch(hello -> !hello.fresh()))
-                .findFirst()
-                .map(founder -> founder + " runs an older version, and has a log or raft.join = on");
+        return ofDiscovery.or(() -> node.history().awaitsLog() ? Optional.of(AWAITS_LOG) : Optional.empty());
     }
 
     private Optional<String> obstacleOfDiscovery() {

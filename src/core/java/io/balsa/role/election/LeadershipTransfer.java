@@ -5,14 +5,12 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.TimeoutNow;
-import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Transferred;
 import io.balsa.protocol.reply.AdminReply.Transferred.Refusal;
 import io.balsa.role.lease.LeaderLease;
 import io.balsa.role.membership.CatchUp;
 import io.balsa.role.replication.Followers;
 import io.balsa.role.replication.Progress;
-import io.balsa.role.state.CompletedAdminRequests;
 import io.balsa.role.state.Node;
 import io.balsa.role.time.Pace;
 import java.time.Duration;
@@ -95,28 +93,19 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Handles an operator's request for another leader, either a named one or any. Repeating a request is idempotent.
+     * Handles an operator's request for another leader, either a named one or any.
      */
     public void request(AdminRequest.Transfer request) {
         node.recorder().adminRequested(request, "transfer to " + request.to().orElse("any voter"));
-        Optional<AdminReply> before = node.completedAdminRequests().repeatedAnswer(request);
-        if (before.isPresent()) {
-            request.replyTo().tell(before.get());
-        } else {
-            start(request);
-        }
-    }
-
-    private void start(AdminRequest.Transfer request) {
         boolean leadsAlready = request.to().equals(Optional.of(node.id().name())) && !targetAsked && pending.isEmpty();
         Optional<Refusal> refusal = leadsAlready ? Optional.empty() : refusal(request);
         if (leadsAlready || refusal.isPresent()) {
-            node.completedAdminRequests().refuse(request, answer(request, refusal));
+            request.replyTo().tell(answer(request, refusal));
         } else if (pending.isEmpty()
                 && target(request)
                         .filter(next -> !node.replica().eligibility(next).mayLead())
                         .isPresent()) {
-            node.completedAdminRequests().refuse(request, ineligible(request));
+            request.replyTo().tell(ineligible(request));
         } else if (pending.isEmpty()) {
             targetSyncs =
                     target(request).or(followers::successor).map(this::syncsOf).orElse(Duration.ZERO);
@@ -150,7 +139,7 @@ public final class LeadershipTransfer {
             return Optional.of(Refusal.NOBODY_ELSE);
         }
         return another
-                        && pending.filter(transfer -> CompletedAdminRequests.isSame(transfer.request(), request))
+                        && pending.filter(transfer -> transfer.request().equals(request))
                                 .isEmpty()
                 ? Optional.of(Refusal.UNDER_WAY)
                 : Optional.empty();
@@ -326,8 +315,7 @@ public final class LeadershipTransfer {
     }
 
     private void endRequest(Optional<Refusal> refusal) {
-        pending.map(PendingTransfer::request)
-                .ifPresent(ended -> node.completedAdminRequests().complete(ended, answer(ended, refusal)));
+        pending.map(PendingTransfer::request).ifPresent(ended -> ended.replyTo().tell(answer(ended, refusal)));
         pending = Optional.empty();
         closedToCommandsSince = OptionalLong.empty();
     }

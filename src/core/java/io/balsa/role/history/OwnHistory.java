@@ -3,7 +3,6 @@ package io.balsa.role.history;
 import io.balsa.InternalApi;
 import io.balsa.journal.Journal;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.History;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.HistoryTag.Claim;
@@ -182,18 +181,12 @@ public final class OwnHistory {
         return entry.index() <= Math.min(committed(), log.last().index()) && !log.contains(entry);
     }
 
-    /**
-     * Takes history and lineage from the leader. Call it before anything of that leader is stored.
-     *
-     * @param tag the tag of the leader's request; empty if the leader runs an older version
-     */
+    /** Takes history and lineage from the tag of a leader's request. Call it before anything of it is stored. */
     public void follow(Optional<HistoryTag> tag) {
         settlesAt = NEVER;
-        if (tag.isEmpty() && (isBlank() || !history().binds())) {
-            change(history().unnamed());
-        } else if (tag.isPresent() && tag.get().fingerprint() != fingerprint()) {
-            tag.get().claim().ifPresent(this::follow);
-        }
+        tag.filter(shown -> shown.fingerprint() != fingerprint())
+                .flatMap(HistoryTag::claim)
+                .ifPresent(this::follow);
     }
 
     private void follow(Claim leader) {
@@ -211,38 +204,23 @@ public final class OwnHistory {
     }
 
     /**
-     * Begins the term of this server as leader. Call it before the first entry of the term is appended.
-     *
-     * @param named whether a cluster that this server founds gets an id. It gets none if a member is known to run an
-     *     older version
+     * Begins the term of this server as leader, and gives the history an id if it has none that counts. Call it before
+     * the first entry of the term is appended.
      */
-    public void lead(long term, boolean named, LongSupplier random) {
+    public void lead(long term, LongSupplier random) {
         History next = history();
         if (log.isEmpty()) {
             founded = true;
-            next = named ? History.founded(random.getAsLong() | 1) : History.NONE;
-        } else if (next.origin() == History.Origin.UPGRADED && !next.settled()) {
-            next = next.unnamed(); // the upgrade may have been lost with its leader
+            next = History.founded(random.getAsLong() | 1);
+        } else if (!next.excludesUnnamed() && !next.binds()) {
+            next = next.upgraded(random.getAsLong() | 1);
         }
         settlesAt = log.last().index() + 1;
         store.save(next, lineage().with(new Lineage.Term(term, settlesAt, random.getAsLong() | 1)), Lineage.NONE);
-        beforeFormatLevel(log.configuration().formatLevel(), random);
     }
 
     /**
-     * Gives the history an id if it has none and the level requires one, which level 5 and later do. Call it before
-     * this leader appends an entry at that format level.
-     */
-    public void beforeFormatLevel(int level, LongSupplier random) {
-        if (level >= FormatLevel.FIFTH && history().origin() == History.Origin.UNNAMED) {
-            settlesAt = log.last().index() + 1;
-            change(history().upgraded(random.getAsLong() | 1));
-        }
-    }
-
-    /**
-     * Stops relying on the id of this history, because a server of an older version shares the log and cannot store the
-     * id.
+     * Stops relying on the id of this history, because a peer has given it up for a release that could not store it.
      */
     public void giveUpId() {
         if (history().excludesUnnamed()) {

@@ -22,8 +22,7 @@
  * <p>A node also passes requests on, for HTTP and for the program that embeds it. Its client names the node's newest
  * committed entry in each request, and {@code admission.ClientAdmission} at the receiver makes the same comparison.
  *
- * <p>Versions before format level 5 send no tag and keep no id. A log that one of them shares has no id that counts
- * until the cluster reaches that level; the other two comparisons work among the newer servers.
+ * <p>A log that a release before 1.1.0 has written or shared has no id that counts until its next leader gives it one.
  *
  * <p>Two caveats remain. When voters have forgotten, a server that has a committed entry and does not know it cannot
  * tell their new leader from a rightful one. It knows from the next message of its leader on, and saves that within a

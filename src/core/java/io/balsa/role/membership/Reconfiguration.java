@@ -7,14 +7,12 @@ import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AdminRequest.ChangeMembers;
 import io.balsa.protocol.AdminRequest.Members;
-import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
 import io.balsa.role.membership.CatchUp.Verdict;
 import io.balsa.role.replication.Followers;
 import io.balsa.role.replication.LeaderLog;
 import io.balsa.role.replication.Progress;
-import io.balsa.role.state.CompletedAdminRequests;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
 import java.util.ArrayDeque;
@@ -68,7 +66,7 @@ public final class Reconfiguration {
          * dropped without an answer.
          */
         void join(ChangeMembers request) {
-            if (requests.stream().noneMatch(earlier -> CompletedAdminRequests.isSame(earlier, request))) {
+            if (!requests.contains(request)) {
                 requests.addLast(request);
             }
             if (requests.size() > MOST_EQUAL_REQUESTS) {
@@ -83,10 +81,7 @@ public final class Reconfiguration {
      */
     public void request(ChangeMembers request) {
         node.recorder().adminRequested(request, request.members().toString());
-        Optional<AdminReply> before = node.completedAdminRequests().repeatedAnswer(request);
-        if (before.isPresent()) {
-            request.replyTo().tell(before.get());
-        } else if (pending.isPresent() && pending.get().members().equals(request.members())) {
+        if (pending.isPresent() && pending.get().members().equals(request.members())) {
             pending.get().join(request);
         } else {
             begin(request);
@@ -99,7 +94,7 @@ public final class Reconfiguration {
                 .orElse(Optional.of(Refusal.SENSELESS))
                 .or(() -> upkeep.objectionToChange(request.members()).map(reason -> Refusal.SENSELESS));
         if (refusal.isPresent()) {
-            node.completedAdminRequests().refuse(request, answer(request, refusal));
+            request.replyTo().tell(answer(request, refusal));
         } else {
             Deque<ChangeMembers> requests = new ArrayDeque<>(List.of(request));
             pending = change.map(accepted -> new PendingChange(requests, accepted, new TreeMap<>()));
@@ -304,7 +299,7 @@ public final class Reconfiguration {
     private void complete(PendingChange pendingChange, Optional<Refusal> refusal) {
         pending = Optional.empty();
         for (ChangeMembers request : pendingChange.requests()) {
-            node.completedAdminRequests().complete(request, answer(request, refusal));
+            request.replyTo().tell(answer(request, refusal));
         }
     }
 

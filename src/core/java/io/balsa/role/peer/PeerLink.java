@@ -59,7 +59,6 @@ public final class PeerLink {
     private int probes;
     private boolean reportedDown;
     private boolean replaced;
-    private boolean untagged;
     private long fingerprint;
     private Optional<Hello> lastHello = Optional.empty();
     private Optional<Hello> lastOfSameHistory = Optional.empty();
@@ -128,10 +127,9 @@ public final class PeerLink {
         replaced = false;
     }
 
-    /** Notes the tag of a message that was accepted; a version below format level 5 sends none. */
+    /** Notes the tag of a message that was accepted. */
     public void onTag(Optional<HistoryTag> tag) {
-        untagged = tag.isEmpty();
-        fingerprint = untagged ? 0 : tag.get().fingerprint();
+        fingerprint = tag.map(HistoryTag::fingerprint).orElse(0L);
     }
 
     /**
@@ -150,13 +148,8 @@ public final class PeerLink {
         lastOfSameHistory = Optional.empty();
     }
 
-    /** Whether the peer's last message had no tag. */
-    public boolean isUntagged() {
-        return untagged;
-    }
-
     private Sender sender() {
-        return self.with(tags.apply(own -> !isQuiet() && (untagged || fingerprint == own)));
+        return self.with(tags.apply(own -> !isQuiet() && fingerprint == own));
     }
 
     /**

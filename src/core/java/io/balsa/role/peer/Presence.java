@@ -36,9 +36,6 @@ public final class Presence {
     /** What the node knows before the shard does. */
     public interface Host {
 
-        /** Whether the main group has reached format level 6, so that all nodes read pulses. */
-        boolean allowsPulses();
-
         boolean hearsPulsesOf(NodeId node);
 
         /** Whether the node is short of CPU, or has more shards awake than a slow node can afford. */

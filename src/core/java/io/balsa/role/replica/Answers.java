@@ -1,7 +1,6 @@
 package io.balsa.role.replica;
 
 import io.balsa.InternalApi;
-import io.balsa.model.FormatLevel;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.reply.AdminReply.Begun;
 import io.balsa.protocol.reply.AdminReply.Begun.Refusal;
@@ -10,8 +9,6 @@ import java.util.Optional;
 /** The answers to an operator who asks to verify, skip or refill. */
 @InternalApi
 public final class Answers {
-    static final String OLD_FORMATS = "the cluster is below format level " + FormatLevel.FOURTH
-            + "; start all members with this version, and remove raft.format-level from their settings";
 
     private Answers() {}
 

@@ -7,7 +7,7 @@ import io.balsa.protocol.Hello;
 import io.balsa.role.state.Node;
 import java.util.Optional;
 
-/** Which {@link FormatLevel} the members can read and agree to. The cluster writes only what all of them agree to. */
+/** Which {@link FormatLevel} the members can read and agree to. A log rises above the floor only if all do. */
 final class FormatLevels {
     private final Node node;
     private final PeerReplicas others;
@@ -24,20 +24,38 @@ final class FormatLevels {
         return own;
     }
 
-    /** Whether the peer has said that it cannot read the level of the committed configuration. */
-    boolean isTooOld(NodeId peer) {
-        Optional<Hello> hello = node.peers().lastHello(peer);
-        return hello.isPresent()
-                && formatsIn(hello.get()).newest()
-                        < node.committedConfiguration().formatLevel();
+    /** Returns why the peer cannot share this log, if it has said which levels it reads. */
+    Optional<String> objectionTo(NodeId peer) {
+        int newest = formatsOf(peer).map(Hello.Formats::newest).orElse(FormatLevel.NEWEST);
+        if (newest < FormatLevel.FLOOR) {
+            return Optional.of(peer + LocalReplica.BELOW_FLOOR);
+        }
+        return newest < node.committedConfiguration().formatLevel()
+                ? Optional.of(peer + LocalReplica.TOO_OLD)
+                : Optional.empty();
+    }
+
+    /** The level of a new log. A founder that has not been heard is taken to run this version. */
+    int first() {
+        int lowest = others.otherMembers()
+                .flatMap(member -> formatsOf(member).stream())
+                .mapToInt(Hello.Formats::agreed)
+                .reduce(own.agreed(), Math::min);
+        return Math.max(lowest, FormatLevel.FLOOR);
+    }
+
+    /** Whether every other member sends greetings. A silent one may be starting with other code or settings. */
+    boolean hearsAll() {
+        return agreed() > 0;
     }
 
     /** The newest level that all members agree to; 0 while one of them is silent or has sent no {@link Hello}. */
     int agreed() {
         return others.otherMembers()
-                .mapToInt(member ->
-                        node.peers().isQuiet(member) ? 0 : agreedBy(member).orElse(0))
-                .reduce(Math.min(own.agreed(), FormatLevel.NEWEST), Math::min);
+                .mapToInt(member -> node.peers().isQuiet(member)
+                        ? 0
+                        : formatsOf(member).map(Hello.Formats::agreed).orElse(0))
+                .reduce(own.agreed(), Math::min);
     }
 
     /** Whether all members agree to a newer level than that of this configuration. */
@@ -45,18 +63,7 @@ final class FormatLevels {
         return own.agreed() > now.formatLevel() && agreed() > now.formatLevel();
     }
 
-    /** Whether the log is below this level, and no member has said that it must stay there. */
-    boolean mayRiseTo(int level) {
-        return node.configuration().formatLevel() < level
-                && own.agreed() >= level
-                && others.otherMembers().allMatch(member -> agreedBy(member).orElse(level) >= level);
-    }
-
-    private Optional<Integer> agreedBy(NodeId member) {
-        return node.peers().lastHello(member).map(hello -> formatsIn(hello).agreed());
-    }
-
-    private static Hello.Formats formatsIn(Hello hello) {
-        return hello.formats().orElse(Hello.Formats.FIRST);
+    private Optional<Hello.Formats> formatsOf(NodeId peer) {
+        return node.peers().lastHello(peer).map(hello -> hello.formats().orElse(Hello.Formats.FIRST));
     }
 }

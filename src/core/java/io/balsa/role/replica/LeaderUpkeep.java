@@ -8,7 +8,6 @@ import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
-import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.AdminReply;
@@ -29,7 +28,6 @@ final class LeaderUpkeep implements Replica.Upkeep {
     private final LearnerCheck learners;
     private final DateStamps dates;
     private final AbandonedWaiters waiters;
-    private final long electedAt;
 
     /** The {@link LocalReplica#changes} at which the allotment was last found right. Only they bring new offers. */
     private long allottedAt = -1;
@@ -46,7 +44,6 @@ final class LeaderUpkeep implements Replica.Upkeep {
         this.learners = new LearnerCheck(node, own, schedule);
         this.dates = new DateStamps(node, own.clocks, applied, leader);
         this.waiters = new AbandonedWaiters(node, applied, this::propose);
-        this.electedAt = node.clock().now();
     }
 
     /** Appends an entry, unless this leader's machine fails on a command and so could not apply the entry. */
@@ -57,9 +54,19 @@ final class LeaderUpkeep implements Replica.Upkeep {
     @Override
     public Optional<Configuration> firstConfiguration(Configuration newest) {
         Optional<Configuration> first = node.log().holdsConfiguration()
-                ? NextGeneration.begin(node, newest)
-                : Optional.of(own.quotas.agreed(own.versions.first(newest)));
-        return first.map(next -> own.versions.withOwnKeys(next, own.placement).orElse(next));
+                ? NextGeneration.begin(node, newest).or(() -> belowFloor(newest))
+                : Optional.of(own.quotas.first(own.versions.first(newest.atFormatLevel(own.levels.first()))));
+        return first.map(this::atFloor)
+                .map(next -> own.versions.withOwnKeys(next, own.placement).orElse(next));
+    }
+
+    private static Optional<Configuration> belowFloor(Configuration newest) {
+        return Optional.of(newest).filter(any -> newest.rules().isBelowFloor());
+    }
+
+    /** No member is asked, because each that this leader admits can read the floor. */
+    private Configuration atFloor(Configuration next) {
+        return next.rules().isBelowFloor() ? own.quotas.agreed(next.atFormatLevel(FormatLevel.FLOOR)) : next;
     }
 
     @Override
@@ -219,17 +226,6 @@ final class LeaderUpkeep implements Replica.Upkeep {
         }
     }
 
-    /**
-     * Postpones a session with a lifetime of its own while the format level may be about to rise. Such a session needs
-     * level 3, and a new cluster has a leader before its last node has said which formats it reads.
-     */
-    @Override
-    public boolean mustPostpone(ClientRequest.OpenSession request) {
-        return request.expireAfterMillis().isPresent()
-                && node.clock().isWithin(node.clock().timing().firstWord(), electedAt)
-                && own.levels.mayRiseTo(FormatLevel.THIRD);
-    }
-
     @Override
     public Optional<String> objectionToJoining(NodeId peer) {
         return own.versions.isBehind(peer)
@@ -287,9 +283,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
         if (!leader.mayReconfigure()) {
             return Answers.notReady(request);
         }
-        Optional<String> objection = now.formatLevel() < FormatLevel.FOURTH
-                ? Optional.of(Answers.OLD_FORMATS)
-                : own.poison.objectionToSkipping(request.index(), own.greeting());
+        Optional<String> objection = own.poison.objectionToSkipping(request.index(), own.greeting());
         if (objection.isPresent()) {
             return Answers.refused(request, objection.get());
         } else if (own.clocks.isNeeded() && !own.poison.isBlocked()) {

@@ -1,6 +1,5 @@
 package io.balsa.role.replica;
 
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.reply.Digests;
@@ -45,9 +44,6 @@ final class LearnerCheck {
 
     /** Whether the learner has shown its state. If not, the members compare their states soon. */
     boolean isProven(NodeId learner) {
-        if (node.configuration().formatLevel() < FormatLevel.FOURTH) {
-            return true; // such a log cannot ask for digests
-        }
         Optional<Hello.Replica> greeting = own.others.of(learner).filter(other -> !other.suspended());
         if (greeting.isEmpty()) {
             return false;

@@ -8,6 +8,8 @@ import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.StoreUsage;
 import io.balsa.machine.quota.Usage;
 import io.balsa.machine.version.MachineCodes;
+import io.balsa.model.FormatLevel;
+import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * This server's {@link Replica}. It passes each event to the part that it concerns, and combines the answers of the
@@ -38,6 +41,10 @@ public final class LocalReplica implements Replica {
     /** The reason for refusing a peer whose version is too old. It follows the peer's name in a message. */
     public static final String TOO_OLD =
             " runs a version that cannot read what this cluster writes; start it with the version of the others";
+
+    /** The same for a peer below the floor. */
+    public static final String BELOW_FLOOR = " runs a release before " + FormatLevel.OLDEST_RELEASE
+            + "; upgrade all nodes to that release first, or stop all nodes and start them with this version";
 
     final PeerReplicas others;
     final DigestCheck digestCheck;
@@ -175,10 +182,22 @@ public final class LocalReplica implements Replica {
         if (request instanceof ClientRequest.Subscribe) {
             return NextGeneration.isApplied(node, applied.get());
         }
-        if (machines.pauses(request)) {
+        if (machines.pauses(request) || missesName(request)) {
             return false;
         }
         return !isSuspended() && (!poison.isBlocked() || acceptsAnyAge(request));
+    }
+
+    /** Until this server has applied a configuration, its main machine would get a stale query for a named one. */
+    private boolean missesName(ClientRequest request) {
+        return request instanceof ClientRequest.Query query
+                && query.consistency() == Consistency.STALE
+                && !node.log()
+                        .configurationAt(
+                                Math.max(applied.get(), node.log().base().index()))
+                        .rules()
+                        .hasNamedMachines()
+                && Stream.of(query.queries()).anyMatch(MachineAddress::isIn);
     }
 
     private static boolean acceptsAnyAge(ClientRequest request) {
@@ -196,7 +215,7 @@ public final class LocalReplica implements Replica {
 
     @Override
     public Optional<String> objectionTo(NodeId peer) {
-        return levels.isTooOld(peer) ? Optional.of(peer + TOO_OLD) : Optional.empty();
+        return levels.objectionTo(peer);
     }
 
     /**

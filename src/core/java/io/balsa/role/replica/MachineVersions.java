@@ -4,7 +4,6 @@ import io.balsa.machine.version.RecordedSchemas;
 import io.balsa.machine.version.SupportedVersions;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.Sharding;
@@ -45,11 +44,6 @@ final class MachineVersions {
         node.log()
                 .configurationsFrom(node.logCompaction().last().index())
                 .forEach(next -> supported.require(next.decisions()));
-        if (levels.own().agreed() < FormatLevel.FOURTH
-                && !supported.atOldest(Decisions.NONE).versions().isEmpty()) {
-            throw new IllegalArgumentException("a state machine that does not support version 1 needs format level "
-                    + FormatLevel.FOURTH + ": remove raft.format-level");
-        }
         this.schemas = new RecordedSchemas(code.machine(), files);
         Decisions decisions = node.log().configuration().decisions();
         schemas.judgeTypes(
@@ -90,14 +84,9 @@ final class MachineVersions {
                 .isPresent();
     }
 
-    /**
-     * Returns the first configuration of a new cluster, at its format level. A state machine that does not support
-     * version 1 needs level 4, which names versions, even if not all members have been heard yet.
-     */
+    /** Returns the first configuration of a new cluster. A silent founder may need its oldest versions. */
     Configuration first(Configuration members) {
-        Decisions first = supported.atOldest(Decisions.NONE);
-        int lowest = first.versions().isEmpty() ? FormatLevel.FIRST : FormatLevel.FOURTH;
-        return members.atFormatLevel(Math.max(lowest, levels.agreed())).with(first);
+        return members.with(supported.atOldest(Decisions.NONE));
     }
 
     /**
@@ -109,7 +98,7 @@ final class MachineVersions {
         if (!supported.isAheadOf(now.decisions()) || !node.memberStatus().isVoter()) {
             return Optional.empty();
         }
-        if (now.formatLevel() < FormatLevel.FOURTH || levels.agreed() < FormatLevel.FOURTH) {
+        if (!levels.hearsAll()) {
             return Optional.empty();
         }
         Collection<Hello.Replica> members = others.ofMembers().values();
@@ -141,11 +130,11 @@ final class MachineVersions {
      */
     Optional<Configuration> withOwnKeys(Configuration now, Placement placement) {
         Sharding logged = now.decisions().sharding();
-        if (logged.ownKeys().isPresent() || now.formatLevel() < FormatLevel.SEVENTH) {
+        if (logged.ownKeys().isPresent()) {
             return Optional.empty();
         }
         Optional<OwnKeys> keys = placement.ownKeys();
-        if (keys.isEmpty() || levels.agreed() < now.formatLevel()) {
+        if (keys.isEmpty() || !levels.hearsAll()) {
             return Optional.empty();
         }
         return haveOwnRecords(List.of(), others.ofMembers().values())

@@ -8,7 +8,6 @@ import io.balsa.protocol.Hello;
 import io.balsa.protocol.MachineCode;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.Digests;
-import io.balsa.protocol.reply.MachineVersion;
 import io.balsa.role.state.Node;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,12 +39,6 @@ final class PeerMachines {
     private final MachineCode code;
     private final List<String> own;
 
-    /**
-     * The named machines that are typed. An older version of Balsa does not list its machines in its greetings, but it
-     * does list the versions of the typed ones.
-     */
-    private final List<String> typed;
-
     private Set<String> paused = Set.of();
     private Set<String> missing = Set.of();
     private Optional<Alarm> alarm = Optional.empty();
@@ -55,11 +48,6 @@ final class PeerMachines {
         this.others = others;
         this.code = code;
         this.own = code.machines();
-        this.typed = code.schemas().stream()
-                .map(MachineCode.Schema::machine)
-                .filter(name -> !name.equals(Digests.MAIN))
-                .distinct()
-                .toList();
     }
 
     MachineCode code() {
@@ -93,7 +81,7 @@ final class PeerMachines {
     /** Compares with the last greetings. A member that has sent none counts as equal. */
     void compare() {
         SortedMap<NodeId, List<String>> members = new TreeMap<>();
-        others.ofMembers().forEach((id, replica) -> members.put(id, namedBy(replica, own, typed)));
+        others.ofMembers().forEach((id, peer) -> members.put(id, namedBy(peer)));
         if (alarm.isEmpty() && Collections.frequency(members.values(), own) == members.size()) {
             return; // they were equal and still are, as after nearly every greeting
         }
@@ -122,19 +110,8 @@ final class PeerMachines {
         }
     }
 
-    /**
-     * Returns the machines that a peer has. A peer of an older version does not list them. It is taken to have the same
-     * machines as this server, except the typed ones for which it names no version.
-     */
-    static List<String> namedBy(Hello.Replica peer, List<String> own, List<String> typed) {
-        if (peer.machines().isPresent()) {
-            return peer.machines().get();
-        }
-        List<String> versioned =
-                peer.versions().stream().map(MachineVersion::machine).toList();
-        return own.stream()
-                .filter(name -> !typed.contains(name) || versioned.contains(name))
-                .toList();
+    private List<String> namedBy(Hello.Replica peer) {
+        return peer.machines().orElse(own);
     }
 
     /** Returns whether this server's main machine is not that of a majority. */
@@ -196,8 +173,6 @@ final class PeerMachines {
             return false;
         } else if (request instanceof ClientRequest.Submit submit) {
             return isAnyPaused(submit.commands());
-        } else if (request instanceof ClientRequest.Bundle bundle) {
-            return isAnyPaused(bundle.commands());
         }
         return request instanceof ClientRequest.Query query && isAnyPaused(query.queries());
     }

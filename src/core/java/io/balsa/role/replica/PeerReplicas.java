@@ -20,8 +20,7 @@ public final class PeerReplicas {
     }
 
     /**
-     * Returns what a peer last said of its replica. Empty for an unknown peer, before its first greeting, and for a
-     * version below format level 4.
+     * Returns what a peer last said of its replica. Empty for an unknown peer, and before its first greeting.
      */
     public Optional<Hello.Replica> of(NodeId peer) {
         return node.peers().lastHello(peer).flatMap(Hello::replica);

@@ -3,7 +3,6 @@ package io.balsa.role.replica;
 import io.balsa.machine.apply.Applier;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.SkipCause;
 import io.balsa.protocol.Hello;
@@ -110,7 +109,7 @@ final class Poison {
     Decisions skipping(long index, Configuration now) {
         Decisions next = now.decisions().skipping(index);
         return blocked.cause()
-                .filter(cause -> cause.index() == index && now.formatLevel() >= FormatLevel.SIXTH)
+                .filter(cause -> cause.index() == index)
                 .map(next::with)
                 .orElse(next);
     }
@@ -134,9 +133,7 @@ final class Poison {
     private String nextStepForTimer() {
         return "restart the nodes with the handler fixed in the version that runs, which helps all its timers at once."
                 + " Only if you cannot, run " + node.command("log skip " + index())
-                + (node.configuration().formatLevel() >= FormatLevel.SIXTH
-                        ? ", which sets this one timer aside until a new version has a fixed handler"
-                        : " and then skip the next entry that fails, which puts the timer off by a day")
+                + ", which sets this one timer aside until a new version has a fixed handler"
                 + "; each other timer that fails then costs another exit and skip";
     }
 

@@ -12,7 +12,6 @@ import io.balsa.model.Allotment.Resource;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.Hello;
@@ -189,11 +188,13 @@ final class Quotas {
         return new DiskQuota(Sharding.quota(ofNodeOnDisk.bytes(), placement.share()), ofNodeOnDisk.keyValues());
     }
 
+    /** Gives a new log its limits. A founder that has not been heard is taken to keep its keys where this one does. */
+    Configuration first(Configuration members) {
+        return agreed(members.with(members.decisions().withDiskQuota(ownOnDisk())));
+    }
+
     /** Returns the configuration with the limits that the members allow. */
     Configuration agreed(Configuration now) {
-        if (now.formatLevel() < FormatLevel.FOURTH) {
-            return now;
-        }
         Collection<Hello.Replica> known = others.ofMembers().values();
         boolean allKnown = known.size() >= now.members().size() - 1;
         LongStream onHeap =
@@ -204,8 +205,7 @@ final class Quotas {
         Decisions before = now.decisions();
         Decisions next = before.withQuota(smallest(onHeap, allKnown, before.quotaBytes()))
                 .withDiskQuota(agreedOnDisk(onDisk, allKnown, before.diskQuota(), inFixedPart(before)));
-        boolean allots = now.formatLevel() >= FormatLevel.SIXTH && isShared();
-        next = next.allotting(allots ? Optional.of(allotment(before.limits(), next)) : Optional.empty());
+        next = next.allotting(isShared() ? Optional.of(allotment(before.limits(), next)) : Optional.empty());
         return next.equals(before) ? now : now.with(next);
     }
 

@@ -1,7 +1,6 @@
 package io.balsa.role.replica;
 
 import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
@@ -43,12 +42,8 @@ final class Refill {
     Begun request(AdminRequest request, NodeId leader) {
         node.recorder().adminRequested(request, "refill");
         Hello.Replica source = others.ofMembers().get(leader);
-        if (source == null || node.committedConfiguration().formatLevel() < FormatLevel.FOURTH) {
-            // A server that has just started or joined may not have learned the cluster's level yet.
-            boolean isBehind = node.peers().lastHello(leader).isEmpty()
-                    || !node.configuration().isMember(leader)
-                    || (source != null && node.commitIndex() < source.appliedIndex());
-            return isBehind ? Answers.notReady(request) : Answers.refused(request, Answers.OLD_FORMATS);
+        if (source == null) {
+            return Answers.notReady(request);
         }
         if (source.poisonIndex() != 0) {
             return Answers.refused(
@@ -79,7 +74,7 @@ final class Refill {
 
     private boolean hasSource() {
         Configuration now = node.configuration();
-        return others.otherMembers().anyMatch(now::isVoter) && now.formatLevel() >= FormatLevel.FOURTH;
+        return others.otherMembers().anyMatch(now::isVoter);
     }
 
     /** Gives the refill up, so that a server whose state is sound may lead again. */

@@ -1,6 +1,5 @@
 package io.balsa.role.replica;
 
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.AdminRequest;
@@ -88,9 +87,6 @@ final class VerificationSchedule {
 
     /** An operator asks for a comparison now. */
     Begun verify(AdminRequest request, long poisonIndex) {
-        if (node.configuration().formatLevel() < FormatLevel.FOURTH) {
-            return Answers.refused(request, Answers.OLD_FORMATS);
-        }
         if (poisonIndex != 0) {
             return Answers.refused(
                     request, "the state machine fails at index " + poisonIndex + "; run client.sh diagnose");
@@ -116,8 +112,7 @@ final class VerificationSchedule {
     }
 
     private boolean mayCompare() {
-        return node.committedConfiguration().formatLevel() >= FormatLevel.FOURTH
-                && digestCheck.digested().digests().index() >= verifyIndex;
+        return digestCheck.digested().digests().index() >= verifyIndex;
     }
 
     private boolean compare() {

@@ -58,7 +58,6 @@ public final class Node {
     private final Peers peers;
     private final Recorder recorder;
     private final StateAge stateAge = new StateAge();
-    private final CompletedAdminRequests completedAdminRequests = new CompletedAdminRequests();
     private final BackupSnapshots backupSnapshots = new BackupSnapshots(this);
     private Replica replica;
     private VoterLease voterLease;
@@ -279,11 +278,6 @@ public final class Node {
     /** Returns for how long that promise, or one from before the start, still binds this server. */
     public Duration remainingPromise() {
         return memberStatus().isAlone() ? Duration.ZERO : voterLease.remaining(clock.now());
-    }
-
-    /** The last answers to operators, which are repeated when a request comes again. */
-    public CompletedAdminRequests completedAdminRequests() {
-        return completedAdminRequests;
     }
 
     /** How recent the committed state of this server is. */

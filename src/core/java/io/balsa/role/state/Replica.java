@@ -166,9 +166,6 @@ public interface Replica {
         /** Ends the waits of the stashed commands whose clients have gone. */
         void onAbandoned(Local.Abandoned found);
 
-        /** Whether the client should ask again, because the leader expects to serve it better in a moment. */
-        boolean mustPostpone(ClientRequest.OpenSession request);
-
         /** Returns why the peer must not become a member or a voter; empty if it may. */
         Optional<String> objectionToJoining(NodeId peer);
 

@@ -47,8 +47,7 @@ import java.util.zip.CRC32C;
  *
  * <p>The entry keeps the {@link Decisions} of the old log, and marks them as restored. It contains no time and no
  * random number, so that one backup gives the same log on every server. The first leader sees the mark and begins a
- * new generation. The mark needs format level 4: the entry has the level of the old log or that of the given
- * configuration, whichever is higher.
+ * new generation. The entry has the format level of the old log, and at least the floor.
  *
  * <p>The folder gets a new {@link History}, so that it and the old members refuse each other. Its id is computed from
  * the old log and the configuration: folders have the same one only if they are made from the same log.
@@ -99,12 +98,12 @@ public final class ForcedConfiguration {
     /** Returns the configuration to append after the newest one of the old log. It may place shards anew. */
     private static Configuration following(Optional<Configuration> newest, Configuration wanted) {
         Configuration old = newest.orElse(Configuration.NONE);
-        int level = Math.max(old.formatLevel(), wanted.formatLevel());
+        int level = Math.max(old.formatLevel(), FormatLevel.FLOOR);
         Sharding placed = wanted.decisions().sharding();
         Decisions kept = placed.equals(Sharding.NONE)
                 ? old.decisions()
                 : old.decisions().with(placed.owning(old.decisions().sharding().ownKeys()));
-        return wanted.atFormatLevel(level).with(level < FormatLevel.FOURTH ? Decisions.NONE : kept.afterRestore());
+        return wanted.atFormatLevel(level).with(kept.afterRestore());
     }
 
     /**

@@ -7,7 +7,7 @@ import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.Holding;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
@@ -114,15 +114,15 @@ public final class EffectState implements KeptEffects {
     }
 
     private boolean isTooNew(EffectRequest request) {
-        return (!host.hasSixthLevel && request instanceof EffectRequest.OfSixthLevel)
-                || (host.formatLevel < FormatLevel.SEVENTH && request instanceof EffectRequest.Pass);
+        return (!host.rules.tracksClients() && request instanceof EffectRequest.ClientNews)
+                || (!host.rules.keepsStoredPositions() && request instanceof EffectRequest.Pass);
     }
 
     /** A version that has never used an effect refuses these requests, as it does with an older release of Balsa. */
     private static boolean knows(EffectRequest request, EffectSummary summary, boolean emits) {
         if (request instanceof EffectRequest.Release
                 || request instanceof EffectRequest.EndWait
-                || request instanceof EffectRequest.OfSixthLevel) {
+                || request instanceof EffectRequest.ClientNews) {
             return !summary.isEmpty();
         }
         return emits || summary.emitted > 0 || summary.readers > 0;
@@ -183,7 +183,7 @@ public final class EffectState implements KeptEffects {
      */
     public void stamp(BoundHandlers handlers, Origin origin, DateStamp stamp) {
         boolean hasUsedDates = handlers.readsDate() || summary.date.isKnown() || summary.nextDatedTimer != NEVER;
-        boolean isWanted = hasUsedDates || (host.hasSixthLevel && handlers.declaresEffects());
+        boolean isWanted = hasUsedDates || (host.rules.keepsDate() && handlers.declaresEffects());
         if (isWanted && (summary.date.isKnown() || !stamp.isAmbiguous())) {
             summary.date = summary.date.stamped(origin.time(), stamp);
             summary.date.save(handlers.pairs());
@@ -317,9 +317,8 @@ public final class EffectState implements KeptEffects {
     }
 
     @Override
-    public void atFormatLevel(int level) {
-        host.hasSixthLevel = level >= FormatLevel.SIXTH;
-        host.formatLevel = level;
+    public void use(Rules rules) {
+        host.rules = rules;
     }
 
     @Override
@@ -329,15 +328,15 @@ public final class EffectState implements KeptEffects {
 
     /** Returns how the commands of the current entry are read. */
     public NameLookup nameLookup() {
-        return nameLookup(host.formatLevel, host.isRefusedAgain);
+        return nameLookup(host.rules, host.isRefusedAgain);
     }
 
     /**
-     * Returns how a command is read at a format level. From level 7 on, only changed code can read a command that was
+     * Returns how a command is read. With listed names, only changed code can read a command that was
      * refused, and the replay must find that out.
      */
-    public static NameLookup nameLookup(int formatLevel, boolean wasRefused) {
-        if (formatLevel >= FormatLevel.SEVENTH) {
+    public static NameLookup nameLookup(Rules rules, boolean wasRefused) {
+        if (rules.listsNames()) {
             return NameLookup.LISTED;
         }
         return wasRefused ? NameLookup.NONE : NameLookup.HOST;

@@ -75,7 +75,7 @@ final class EffectStep {
         this.date = summary.date.at(entry.time());
         this.pairs = new CountedPairs(handlers.pairs(), summary);
         this.timers = new Timers(pairs, summary);
-        this.stash = new Stash(pairs, summary, host.hasSixthLevel);
+        this.stash = new Stash(pairs, summary, host.rules.tracksClients());
         this.events = new Events(pairs, summary, entry);
     }
 
@@ -122,7 +122,7 @@ final class EffectStep {
 
     private Optional<ReaderReply> ofReader(EffectRequest request) {
         if (request instanceof EffectRequest.Register register) {
-            return Optional.of(events.register(register.reader(), register.after(), host.hasSixthLevel));
+            return Optional.of(events.register(register.reader(), register.after(), host.rules.tracksClients()));
         } else if (request instanceof EffectRequest.Confirm confirm) {
             return Optional.of(events.confirm(confirm.reader(), confirm.position()));
         } else if (request instanceof EffectRequest.Pass pass) {

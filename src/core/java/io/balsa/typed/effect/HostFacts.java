@@ -1,6 +1,6 @@
 package io.balsa.typed.effect;
 
-import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.SkipCause;
 import java.util.Optional;
@@ -16,10 +16,7 @@ final class HostFacts {
     boolean isGenerationOver;
 
     /** A state machine without a host has the newest format level. */
-    boolean hasSixthLevel = true;
-
-    /** The format level, which decides how commands are read. */
-    int formatLevel = FormatLevel.SEVENTH;
+    Rules rules = Rules.OF_NEWEST;
 
     /** Whether this node refused the current command before its restart. */
     boolean isRefusedAgain;

@@ -50,7 +50,7 @@ final class Stash {
 
     private final SortedPairs.Mutable pairs;
     private final EffectSummary summary;
-    private final boolean hasSixthLevel;
+    private final boolean tracksClients;
 
     /**
      * A stashed command.
@@ -86,8 +86,8 @@ final class Stash {
         }
     }
 
-    Stash(SortedPairs.Mutable pairs, EffectSummary summary, boolean hasSixthLevel) {
-        this.hasSixthLevel = hasSixthLevel;
+    Stash(SortedPairs.Mutable pairs, EffectSummary summary, boolean tracksClients) {
+        this.tracksClients = tracksClients;
         this.pairs = pairs;
         this.summary = summary;
     }
@@ -130,13 +130,13 @@ final class Stash {
                 Keys.bytesOf(wait.key()),
                 command,
                 wait.longestWait() > LONGEST_WAIT ? marked(CutShort.LONGEST_WAIT, otherwise) : otherwise);
-        add(waiter, hasSixthLevel ? LEASED : Keys.NO_VALUE);
+        add(waiter, tracksClients ? LEASED : Keys.NO_VALUE);
         return waiter.reply();
     }
 
     /** A client of 1.1.0 cannot read a mark. So the reply is kept as an answer, which it fetches without the mark. */
     private byte[] overflow(Ticket ticket, byte[] reply) {
-        if (!hasSixthLevel || summary.overflowBytes >= MOST_OVERFLOW_BYTES) {
+        if (!tracksClients || summary.overflowBytes >= MOST_OVERFLOW_BYTES) {
             return CutShort.unmarked(reply);
         }
         keepAnswer(ticket, reply, ticket.time());
@@ -144,7 +144,7 @@ final class Stash {
     }
 
     private byte[] marked(CutShort reason, byte[] reply) {
-        return hasSixthLevel ? reason.mark(reply) : reply;
+        return tracksClients ? reason.mark(reply) : reply;
     }
 
     /** Makes room by dropping the oldest answers that their clients have got. */

@@ -49,23 +49,14 @@ public final class Export {
     private final PerShard<ConsistentScan.Group> stores;
     private final Output output;
     private final byte[] prefix;
-    private final boolean needsExpiries;
     private final Progress progress;
-    private boolean knowsExpiries = true;
     private long ofSessions;
 
-    /** @param needsExpiries whether to fail if the cluster is too old to say which keys expire */
-    public Export(
-            RemoteKeys keys,
-            PerShard<ConsistentScan.Group> stores,
-            Output output,
-            byte[] prefix,
-            boolean needsExpiries) {
+    public Export(RemoteKeys keys, PerShard<ConsistentScan.Group> stores, Output output, byte[] prefix) {
         this.keys = keys;
         this.stores = stores;
         this.output = output;
         this.prefix = prefix.clone();
-        this.needsExpiries = needsExpiries;
         this.progress = Progress.of(output, "exporting", 0);
     }
 
@@ -132,7 +123,8 @@ public final class Export {
     private void write(Consumer<byte[]> out) {
         Progress reading = Progress.of(output, "reading", 0);
         ConsistentScan scan = new ConsistentScan(stores, prefix, ConsistentScan.Purpose.EXPORT);
-        try (KeyCopy copy = KeyCopy.read(scan, output, part -> onPart(part, reading))) {
+        try (KeyCopy copy =
+                KeyCopy.read(scan, output, part -> reading.add(part.pairs().size()))) {
             ByteArrayOutputStream text = new ByteArrayOutputStream();
             text.writeBytes(head().getBytes(UTF_8));
             copy.forEach(pair -> {
@@ -144,17 +136,6 @@ public final class Export {
             });
             text.writeBytes("\n]}\n".getBytes(UTF_8));
             out.accept(text.toByteArray());
-        }
-    }
-
-    private void onPart(ConsistentScan.Part part, Progress reading) {
-        reading.add(part.pairs().size());
-        knowsExpiries &= part.knowsExpiries();
-        if (!knowsExpiries && needsExpiries) {
-            throw new Failure(
-                    ClientExitCode.UNSAFE,
-                    "this cluster is below format level 5, and cannot say which keys expire",
-                    "upgrade all nodes; or give --without-expiries, and an import makes all keys stay for ever");
         }
     }
 
@@ -181,8 +162,7 @@ public final class Export {
         String header = keys.shard()
                 .map(shard -> ",\"header\":{\"shard\":\"" + shard + "\"}")
                 .orElse("");
-        return "{\"balsaExport\":" + VERSION + header + (knowsExpiries ? "" : ",\"knowsExpiries\":false")
-                + ",\"entries\":[";
+        return "{\"balsaExport\":" + VERSION + header + ",\"entries\":[";
     }
 
     private void report() {

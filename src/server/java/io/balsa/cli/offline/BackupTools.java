@@ -7,7 +7,6 @@ import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Scope;
 import io.balsa.model.ShardSet;
@@ -240,7 +239,7 @@ public final class BackupTools {
         private Configuration checkedMembers(Console console, Backup.Summary summary) {
             requireNewClusterId(summary.head().cluster());
             NodeId self = self();
-            Configuration members = members(console, summary).atFormatLevel(formatLevel(console));
+            Configuration members = members(console, summary);
             if (!members.members().containsKey(self) || clusterId.isBlank()) {
                 throw usage(
                         node + " is not among the members " + members.members().keySet());
@@ -289,13 +288,6 @@ public final class BackupTools {
             } catch (IllegalArgumentException e) {
                 throw usage(e.getMessage());
             }
-        }
-
-        /** Returns the level that the new cluster begins with at least. A new generation needs level 4. */
-        private static int formatLevel(Console console) {
-            return console.configuration()
-                    .map(file -> Recover.formatLevel(NodeConfig.load(file).settings(), console))
-                    .orElse(FormatLevel.FOURTH);
         }
 
         private Configuration members(Console console, Backup.Summary summary) {

@@ -68,8 +68,8 @@ final class GroupRecovery {
         return loss.map(lacking -> "the disk has lost committed entries of " + name() + ": " + lacking);
     }
 
-    void carryOut(int formatLevel) {
-        EntryId entry = ForcedConfiguration.recover(disk, options, wanted.atFormatLevel(formatLevel));
+    void carryOut() {
+        EntryId entry = ForcedConfiguration.recover(disk, options, wanted);
         changed = true;
         json.put("changed", true);
         json.put("entry", entry.index());
@@ -147,7 +147,7 @@ final class GroupRecovery {
                 .row("given up", "the history " + found.history().describe() + "; its other nodes need empty folders")
                 .row("members before", words(before))
                 .row("members after", words(wanted))
-                .row("ended", "all sessions with their locks, from format level 4 on")
+                .row("ended", "all sessions with their locks")
                 .row("forgotten", "the disks of " + forgotten);
     }
 

@@ -4,9 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.config.NodeConfig;
-import io.balsa.config.Settings;
 import io.balsa.config.ShardSettings;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Scope;
 import io.balsa.show.Console;
 import io.balsa.show.Covers;
@@ -113,8 +111,7 @@ public final class Recover extends OfflineVerb {
     private void carryOut(List<GroupRecovery> groups, NodeConfig config, Console console) {
         groups.forEach(group -> group.loss().ifPresent(loss -> console.output().remark("warning: " + loss)));
         if (accepted && !dryRun) {
-            int level = formatLevel(config.settings(), console);
-            groups.forEach(group -> group.carryOut(level));
+            groups.forEach(GroupRecovery::carryOut);
         }
     }
 
@@ -132,16 +129,6 @@ public final class Recover extends OfflineVerb {
                     "nothing was changed: this can lose commands that a majority had acknowledged",
                     "--i-accept-data-loss makes the change; --dry-run only shows it");
         }
-    }
-
-    /** Returns the least level of a forced configuration: that of generations, unless the settings forbid it. */
-    static int formatLevel(Settings settings, Console console) {
-        if (settings.membership().formatLevel() >= FormatLevel.FOURTH) {
-            return FormatLevel.FOURTH;
-        }
-        console.output()
-                .remark("raft.format-level is below 4, so older data begins no generation, and fences may repeat");
-        return FormatLevel.FIRST;
     }
 
     private static Failure usage(String message) {

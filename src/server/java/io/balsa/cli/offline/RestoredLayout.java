@@ -2,7 +2,6 @@ package io.balsa.cli.offline;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardLayout;
 import io.balsa.model.ShardPlacement;
@@ -37,7 +36,7 @@ final class RestoredLayout {
     }
 
     private static Configuration with(Configuration members, Sharding sharding) {
-        return members.atFormatLevel(FormatLevel.FIFTH).with(Decisions.NONE.with(sharding));
+        return members.with(Decisions.NONE.with(sharding));
     }
 
     /**

@@ -35,9 +35,7 @@ final class KvReplies {
             case TOO_LARGE -> throw HttpProblem.badRequest("the key is too long");
             case MALFORMED ->
                 throw HttpProblem.of(
-                        ProblemType.OTHER_MACHINE,
-                        "the node does not know this command; upgrade all nodes, and remove"
-                                + " raft.format-level from their configuration");
+                        ProblemType.OTHER_MACHINE, "the node does not know this command; upgrade all nodes");
         };
     }
 

@@ -94,8 +94,7 @@ public record PrefixRoutes(Gateway gateway, WaitingRequests waiting) {
         return waiting.handle(
                 routed,
                 limit -> limit.until(
-                        PrefixRoutes::isNews,
-                        wait -> asked.ask(bytes -> gateway.await(CoordinationMachines.KEYS, bytes, wait))));
+                        PrefixRoutes::isNews, wait -> gateway.await(CoordinationMachines.KEYS, asked.encode(), wait)));
     }
 
     /** Returns the generation that the index in {@code after} is from. */

@@ -16,7 +16,6 @@ import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardSet;
@@ -100,11 +99,13 @@ public final class Gateway {
                 .orElseGet(() -> offClientThread(connection.submit(command)));
     }
 
-    /** Submits a command for keys and values. Fails if a node of the cluster is too old for it. */
+    /** Submits a command for keys and values. Expiries and transactions work beside any main state machine. */
     public CompletionStage<Applied> submit(Optional<IdempotencyKey> key, KvCommand command) {
-        return KvCommand.Kind.of(command).level() == FormatLevel.FIRST
-                ? submit(key, command.encode())
-                : submit(CoordinationMachines.KEYS, key, command.encode());
+        return switch (KvCommand.Kind.of(command)) {
+            case PUT, DELETE, COMPARE_AND_SET, INCREMENT, APPEND -> submit(key, command.encode());
+            case PUT_EXPIRING, PUT_KEEPING_EXPIRY, TRANSACTION ->
+                submit(CoordinationMachines.KEYS, key, command.encode());
+        };
     }
 
     /** Submits a command to one of the {@link CoordinationMachines}. */

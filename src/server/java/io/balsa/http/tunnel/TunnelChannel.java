@@ -3,6 +3,7 @@ package io.balsa.http.tunnel;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.client.delivery.UrgentRequests;
 import io.balsa.client.tunnel.Frame;
+import io.balsa.model.FormatLevel;
 import io.balsa.protocol.Request;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -99,7 +100,9 @@ final class TunnelChannel {
      */
     private void onRelay(Frame.Relay relay, int bytes) {
         long cost = TunnelMemory.cost(bytes);
-        if (relay.request().mayWait() && waiting.tryTake(cost, 0)) {
+        if (relay.request() instanceof Request.Query query && !query.marksAllShards()) {
+            outbox.send(new Frame.Failed(relay.id(), false, Optional.of(Refusal.UNSUPPORTED), FormatLevel.OLD_CLIENT));
+        } else if (relay.request().mayWait() && waiting.tryTake(cost, 0)) {
             requests.relay(relay, bytes, true, answering(() -> waiting.release(cost)));
         } else {
             admit(relay, bytes).ifPresent(answer -> requests.relay(relay, bytes, false, answer));

@@ -11,6 +11,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome.Refusal;
+import io.balsa.model.AllShardsQuery;
 import io.balsa.model.MachineAddress;
 import io.balsa.show.Answer;
 import io.balsa.show.JsonSyntax;
@@ -170,7 +171,7 @@ public final class JsonClient {
     /** Does {@link #read} for one shard's part of a query to all shards, whatever its routing key is. */
     CompletionStage<Applied> readAsOneOfAll(byte[] query, Freshness freshness) {
         return meanings.of(query, false, freshness)
-                .thenCompose(clear -> EncodedClient.readAsOneOfAll(clear, one -> readBytes(one, freshness)));
+                .thenCompose(clear -> readBytes(AllShardsQuery.of(clear), freshness));
     }
 
     private CompletionStage<Applied> readBytes(byte[] query, Freshness freshness) {

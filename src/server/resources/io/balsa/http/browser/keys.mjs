@@ -72,8 +72,7 @@ export const KEYS = {
   name: 'keys', path: '/api/v1/kv', parameters: { maxValueBytes: LISTED_BYTES }, role: 'read', polls: true,
   hasPrefix: true, field: 'entries', id: ({ key, keyEncoding }) => `${keyEncoding} ${key}`, coversSets: true,
   ofKeyValues: true,
-  note: (page) => (page?.knowsExpiries === false
-    ? 'Below format level 5 a cluster does not say when keys expire.' : ''),
+  note: () => '',
   columns: [
     { title: 'key', of: ({ key, keyEncoding }) => [key, keyEncoding], draw: (key) => [stored(...key)] },
     { title: 'value', of: (entry) => ({ ...entry, ttlMs: undefined }), draw: drawValue },

@@ -33,7 +33,6 @@ final class BothJarsIT {
     private static final String VERSION = Shell.HOME.getFileName().toString().substring("balsa-".length());
     private static final Path CLIENT = Shell.HOME.resolveSibling("client/balsa-client-" + VERSION + ".jar");
     private static final Path CORE = Shell.HOME.resolve("lib/balsa-core-" + VERSION + ".jar");
-    private static final Path RELEASED_CORE = Path.of("src/test/resources/released/f1cf063/balsa-core.jar");
 
     @TempDir
     private Path folder;
@@ -70,13 +69,6 @@ final class BothJarsIT {
 
         assertThat(result.code()).as(result.err()).isZero();
         assertThat(result.text()).contains("Visit[at=1970-01-01T00:00:00Z, by=Optional[ann]]");
-    }
-
-    @Test
-    void aReleasedCoreBehindTheClientIsRefused() throws Exception {
-        assertRefused(run(CLIENT, RELEASED_CORE), CLIENT, RELEASED_CORE);
-        assertRefused(run(CLIENT, RELEASED_CORE, "127.0.0.1:" + Ports.free()), CLIENT, RELEASED_CORE);
-        assertRefused(run(CLIENT, RELEASED_CORE, "http://127.0.0.1:" + Ports.free()), CLIENT, RELEASED_CORE);
     }
 
     @Test

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.coordination.EventReader;
-import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.model.FormatLevel;
 import io.balsa.testkit.TestCluster;
 import io.balsa.threads.Waits;
 import io.balsa.typed.TypedClient;
@@ -25,21 +23,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readers and waiting queries on a node that has reached a limit. */
 @Tag("light")
 final class EffectLimitsIT {
-    @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.FIFTH, FormatLevel.NEWEST})
-    void aReaderFreesTheQuotaThatItsEventsHaveFilled(int level) throws Exception {
+    @Test
+    void aReaderFreesTheQuotaThatItsEventsHaveFilled() throws Exception {
         try (TestCluster cluster = TestCluster.of(Scripted.HEAP::create)
-                        .nodes(1)
-                        .setting("raft.quota", "2 MiB")
-                        .setting("raft.format-level", level)
-                        .start();
-                LogLines log = new LogLines(EventReader.class)) {
+                .nodes(1)
+                .setting("raft.quota", "2 MiB")
+                .start()) {
             TypedClient notes = TypedClient.of(cluster.client());
             join(notes.submit(new Do("large 2500000")));
             assertThatThrownBy(() -> join(notes.submit(new Do("emit a")))).hasMessageContaining("quota");
@@ -47,10 +40,6 @@ final class EffectLimitsIT {
             EventReader reader = EventReader.start(notes, "mail", Note.class, event -> {});
             Waiting.await("the confirmation", () -> join(notes.readers()).kept() == 0);
             reader.close();
-
-            assertThat(log.all())
-                    .filteredOn(line -> line.contains("without an election"))
-                    .hasSize(level == FormatLevel.FIFTH ? 1 : 0);
         }
     }
 

@@ -18,7 +18,6 @@ import io.balsa.it.fixture.Auction.Sold;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.lock.LockProtocol;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.testkit.TestCluster;
@@ -268,29 +267,6 @@ final class SelectiveReaderIT {
             join(events.next(Duration.ZERO));
         }
         List.of(lots).forEach(lot -> join(group.submit(new Bid(lot))));
-    }
-
-    @Test
-    void belowTheSeventhLevelTheEventsAfterTheBookmarkAreKept() throws Exception {
-        try (TestCluster old = TestCluster.of(Auction::new)
-                .nodes(1)
-                .setting("raft.format-level", FormatLevel.SIXTH)
-                .start()) {
-            TypedClient lots = TypedClient.of(old.client());
-            sellAndBid(lots, "a");
-            sellAndBid(lots, "b");
-            assertThat(invoices).containsExactly("a", "b");
-            assertThat(join(lots.readers()).kept()).isEqualTo(1);
-        }
-    }
-
-    private void sellAndBid(TypedClient lots, String lot) throws Exception {
-        join(lots.submit(new Sell(lot)));
-        join(lots.submit(new Bid(LARGE)));
-        try (EventReader reader = EventReader.start(lots, READER, Sold.class, stored::get, this::invoice)) {
-            Waiting.await(lot, () -> join(lots.readers()).kept() <= 1);
-            assertThat(reader.whenStopped()).isNotDone();
-        }
     }
 
     /** A reader that paused as a whole would try the failing event again before the other shard has had three turns. */

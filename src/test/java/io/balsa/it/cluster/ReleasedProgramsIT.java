@@ -103,7 +103,7 @@ final class ReleasedProgramsIT {
     private StoredProgram compile(String sources, String main) throws IOException, ReflectiveOperationException {
         Path classes = Files.createDirectory(folder.resolve("classes"));
         List<String> words = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
-        try (Stream<Path> files = Files.list(Path.of("src/test/programs", sources))) {
+        try (Stream<Path> files = Files.list(Path.of("src/test/resources/programs", sources))) {
             files.forEach(file -> words.add(file.toString()));
         }
         ByteArrayOutputStream errors = new ByteArrayOutputStream();

@@ -10,16 +10,13 @@ import io.balsa.it.fixture.KeyValueClient;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.NodesInTestJvm;
 import io.balsa.it.fixture.Shell;
-import io.balsa.it.fixture.Version;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvQuery;
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,13 +49,6 @@ final class TwoHistoriesIT {
         today.startAll();
         writePreciousValue();
         loseAndRecover("(founded)");
-    }
-
-    @Test
-    @Tag("platform")
-    void soDoesOneFromAReleaseWithoutHistories() throws Exception {
-        upgradeOlderCluster();
-        loseAndRecover("(from an upgrade)");
     }
 
     private void writePreciousValue() {
@@ -113,19 +103,6 @@ final class TwoHistoriesIT {
         assertThatThrownBy(() -> Waiting.join(today.raft(id).read(query)))
                 .hasCauseInstanceOf(UnavailableException.class);
         assertThat(Waiting.join(today.raft(id).admin().status()).leader()).isEmpty();
-    }
-
-    private void upgradeOlderCluster() throws Exception {
-
-        nodes.runFrom(Version.of(Release.V1_0_0, folder).home(), Map.of());
-        nodes.startAll();
-        writePreciousValue();
-        for (String id : nodes.ids()) {
-            nodes.stop(id);
-            String leader = today.awaitLeaderAnywhere();
-            today.start(id);
-            nodes.awaitCaughtUp(id, leader);
-        }
     }
 
     private void moveAside(String name) throws IOException {

@@ -14,9 +14,6 @@ import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Version;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.kv.KeyValueMachine;
-import io.balsa.model.FormatLevel;
-import io.balsa.protocol.reply.AdminReply;
 import io.balsa.released.Release;
 import io.balsa.released.ReleasedClasses;
 import java.nio.file.Path;
@@ -31,8 +28,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clusters of two versions. Nodes of a released version are replaced one by one by nodes of this build, and these by
@@ -60,7 +55,7 @@ final class VersionsIT {
             diagnose
             """;
 
-    /** For releases with locks. The first key expires during the upgrade. */
+    /** The first key expires during the upgrade. */
     private static final String COORDINATION = """
             put brief x --ttl 5s
             put lasting x --ttl 1h
@@ -120,39 +115,13 @@ final class VersionsIT {
         }
     }
 
-    /** In CI, {@code ReleasedDataTest} has the data of each release, and {@code ReleasedMessagesTest} its messages. */
-    @ParameterizedTest
-    @MethodSource("io.balsa.released.Release#all")
-    @Tag("platform")
-    void aClusterIsUpgradedNodeByNodeAndAllGoBackUnderLoad(Release release) throws Exception {
-        upgradeProcesses(release, 3);
-    }
-
+    /** In CI, the test above lets one node go back. */
     @Test
     @Tag("platform")
-    void anUpgradedClusterGetsShardsInASecondRoundUnderLoad() throws Exception {
-        upgradeProcesses(Release.V1_0_0, 0);
-        String set = "raft.shards.accounts { count = 2, state-machine = " + KeyValueMachine.class.getName() + " }";
-
-        try (CounterClient pulse = CounterClient.start(connect(), "second-round", PULSE)) {
-            counterClient = pulse;
-            replace(3, Turn.LEADER_LAST, id -> today.startWith(id, set));
-            pulse.endAndVerify();
-            assertThat(pulse.failures()).isEmpty();
-        }
-
-        try (Connection client = connect()) {
-            KeyValueClient shard = new KeyValueClient(
-                    Waiting.served(() -> client.shards("accounts")).of("acme").connection());
-            Waiting.served(() -> shard.startPut("greeting", "in a shard"));
-            assertThat(shard.get("greeting")).contains("in a shard");
-            assertThat(new KeyValueClient(client).get("greeting")).contains("hello");
-        }
-    }
-
-    private void upgradeProcesses(Release release, int goingBack) throws Exception {
+    void processesOfTheLastReleaseAreUpgradedAndAllGoBackUnderLoad() throws Exception {
+        Release release = Release.last();
         Start asProcess = id -> nodes.start(id);
-        upgrade(release, startCluster(release, asProcess), goingBack, asProcess);
+        upgrade(release, startCluster(release, asProcess), 3, asProcess);
     }
 
     /** Starts three nodes of a release, and returns its distribution. */
@@ -172,7 +141,7 @@ final class VersionsIT {
     }
 
     private void upgrade(Release release, Version released, int goingBack, Start asReleased) throws Exception {
-        String verbs = release.formatLevel() < FormatLevel.THIRD ? VERBS : COORDINATION + VERBS;
+        String verbs = COORDINATION + VERBS;
         check(Version.TODAY, verbs);
         List<ContendingClient.Note> notes = replaceUnderLoad(release, goingBack, asReleased);
         nodes.awaitEqualLogs();
@@ -235,11 +204,10 @@ final class VersionsIT {
         }
     }
 
-    /** Of the formats that a node knows its cluster to use; 0 when it does not answer. The first release names none. */
+    /** Of the formats that a node knows its cluster to use; 0 when it does not answer. */
     private int level(String id) {
         return nodes.status(id)
-                .map(status ->
-                        status.formats().map(AdminReply.FormatLevels::cluster).orElse(FormatLevel.FIRST))
+                .map(status -> status.formats().orElseThrow().cluster())
                 .orElse(0);
     }
 

@@ -142,16 +142,6 @@ final class TunnelIT {
     }
 
     @Test
-    void aReaderIsToldOfAClusterWithoutNamedMachines() throws Exception {
-        settings.put("raft.format-level", 2);
-        settings.put("raft.http.token-file", tokens().toString());
-        nodes = Nodes.started(folder.resolve("data"), 1, settings);
-
-        assertThat(refusalOf(as(READER).machine(CoordinationMachines.KEYS).read(new byte[1])))
-                .isEqualTo(Refusal.UNSUPPORTED);
-    }
-
-    @Test
     void onlyAnAdministratorSeesTheIdsOfSessions() throws Exception {
         startWithTokens();
         Connection writer = as(WRITER);

@@ -18,7 +18,6 @@ import io.balsa.typed.Event;
 import io.balsa.typed.Handlers;
 import io.balsa.typed.NextVersion;
 import io.balsa.typed.TypedClient;
-import io.balsa.typed.effect.Scripted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -80,20 +79,6 @@ final class ClusterDatesIT {
                     "the alarm",
                     () -> join(cluster.client().admin().status()).toString().contains("the date stands still"));
             assertThat(join(auction.submit(new Bid(10)))).isFalse();
-        }
-    }
-
-    @Test
-    void aTimerForADateFiresBelowFormatLevelSixToo() {
-        try (TestCluster cluster = TestCluster.of(Scripted.HEAP::create)
-                .nodes(1)
-                .setting("raft.format-level", 5)
-                .start()) {
-            TypedClient tokens = TypedClient.of(cluster.client());
-            join(tokens.submit(new Scripted.Do("at a " + END.toEpochMilli() + " add 1")));
-
-            assertThat(join(tokens.await(new Scripted.Tokens(1), Duration.ofMinutes(1))))
-                    .isEqualTo(1);
         }
     }
 

@@ -10,13 +10,13 @@ import io.balsa.Consistency;
 import io.balsa.model.Configuration;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.released.Levels;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -189,7 +189,7 @@ final class ApplierAnswersTest {
     void theTimeToLiveOfASessionIsSaidFromTheThirdLevelOn() {
         ApplierHarness named = ApplierHarness.named(KIT);
         Payload open = new Payload.OpenSession(Payload.OpenSession.id(42), 8, 8, 1234, 1000);
-        Entries block = Entries.of(entry(1, 1, open), entry(2, 1, atLevel(FormatLevel.THIRD)), entry(3, 1, open));
+        Entries block = Entries.of(entry(1, 1, open), entry(2, 1, atLevel(Levels.THIRD)), entry(3, 1, open));
         named.commitFor(3, block, named.waiting(1, 1, 1), named.waiting(3, 3, 2));
 
         assertThat(named.expectReply(ClientReply.SessionOpened.class).expireAfterMillis())

@@ -12,10 +12,10 @@ import io.balsa.machine.Watchable;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.Digests;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimEngine;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.ReplicaFiles;
@@ -75,7 +75,7 @@ final class ApplierInterruptTest {
         server.start(interrupting, false);
         server.ask(new byte[1], Optional.of(60_000L));
         Configuration upgraded = Configuration.of(Map.of(NodeId.of("n"), "a"))
-                .atFormatLevel(FormatLevel.FOURTH)
+                .atFormatLevel(Levels.FOURTH)
                 .with(Decisions.NONE.playing(Digests.MAIN, 2));
 
         server.apply(new Payload.Reconfigure(upgraded));
@@ -107,7 +107,7 @@ final class ApplierInterruptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.SECOND, FormatLevel.FOURTH})
+    @ValueSource(ints = {Levels.SECOND, Levels.FOURTH})
     void aFrozenStateIsWrittenDespiteInterrupts(int level) {
         Interrupting freezing = new Freezing();
         server.start(freezing, false);
@@ -119,7 +119,7 @@ final class ApplierInterruptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.SECOND, FormatLevel.FOURTH})
+    @ValueSource(ints = {Levels.SECOND, Levels.FOURTH})
     void aSnapshotIsWrittenAndRestoredDespiteInterrupts(int level) {
         server.start(interrupting, false);
         server.configure(level, DiskQuota.NONE);
@@ -135,7 +135,7 @@ final class ApplierInterruptTest {
     void aMachineIsNotInterruptedByTheOneThatWasRestoredBeforeIt() {
         StateMachine both = NamedMachines.of(new Interrupting()).with("second", interrupting);
         server.start(both, false);
-        server.configure(FormatLevel.FOURTH, DiskQuota.NONE);
+        server.configure(Levels.FOURTH, DiskQuota.NONE);
         server.snapshot();
 
         server.start(both, false);

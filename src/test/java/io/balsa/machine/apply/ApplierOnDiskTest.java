@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.machine.ScriptedDiskMachine;
 import io.balsa.machine.quota.Usage;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FilePool;
@@ -44,7 +44,7 @@ final class ApplierOnDiskTest {
     @BeforeEach
     void fill() {
         for (DiskApplier each : List.of(server, leader)) {
-            each.configure(FormatLevel.FOURTH, DiskQuota.NONE);
+            each.configure(Levels.FOURTH, DiskQuota.NONE);
             each.submit(commands("put a 1", "fill k 10"));
         }
     }
@@ -236,7 +236,7 @@ final class ApplierOnDiskTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.THIRD, FormatLevel.FOURTH})
+    @ValueSource(ints = {Levels.THIRD, Levels.FOURTH})
     void theWritesOfAPoisonCommandAreTakenBack(int level) {
         server.start(new ScriptedDiskMachine(), false).configure(level, DiskQuota.NONE);
         server.submit(commands("put a 1", "fill k 10"));
@@ -268,18 +268,18 @@ final class ApplierOnDiskTest {
 
     @Test
     void belowLevel4ASnapshotHasNoFiles() {
-        server.start(new ScriptedDiskMachine(), false).configure(FormatLevel.THIRD, DiskQuota.NONE);
+        server.start(new ScriptedDiskMachine(), false).configure(Levels.THIRD, DiskQuota.NONE);
         server.submit(commands("fill k 100"));
         assertThat(server.snapshot().files()).isEmpty();
 
-        server.start(new ScriptedDiskMachine(), false).configure(FormatLevel.FOURTH, DiskQuota.NONE);
+        server.start(new ScriptedDiskMachine(), false).configure(Levels.FOURTH, DiskQuota.NONE);
 
         assertThat(server.snapshot().files()).isNotEmpty();
         assertThat(query("count k")).isEqualTo("100");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FormatLevel.THIRD, FormatLevel.FOURTH})
+    @ValueSource(ints = {Levels.THIRD, Levels.FOURTH})
     void aRestoreOnAFullDiskEndsWhenThereIsRoom(int level) throws IOException {
         leader.start(new ScriptedDiskMachine(), false).configure(level, DiskQuota.NONE);
         leader.submit(commands("put a 5", "fill k 100", "put b 1", "put c 1"));
@@ -322,7 +322,7 @@ final class ApplierOnDiskTest {
     @Test
     void atTheQuotaOnlyGrowthIsRefusedAlsoByAReplicaFromASnapshot() throws IOException {
         long used = leader.usage().onDisk().usedBytes();
-        leader.configure(FormatLevel.FOURTH, new DiskQuota(used, false));
+        leader.configure(Levels.FOURTH, new DiskQuota(used, false));
         leader.snapshot();
         server.install(leader);
         List<Payload> commands =

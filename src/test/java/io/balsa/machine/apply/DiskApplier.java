@@ -104,6 +104,15 @@ public final class DiskApplier implements AutoCloseable {
 
     /** Ends the applier if it runs, and starts one from the newest snapshot. */
     public DiskApplier start(StateMachine machine, boolean keyValuesOnDisk) {
+        return start(machine, keyValuesOnDisk, EntryId.NONE);
+    }
+
+    /** Does {@link #start} for a test that commits the same entries again. */
+    public DiskApplier startForReplay(StateMachine machine) {
+        return start(machine, false, last);
+    }
+
+    private DiskApplier start(StateMachine machine, boolean keyValuesOnDisk, EntryId recovered) {
         close();
         told.clear();
         raft = KIT.createTestProbe();
@@ -123,7 +132,7 @@ public final class DiskApplier implements AutoCloseable {
                 new Settings.Subscriptions(1, 1000, NEVER),
                 new SnapshotParts(snapshots, newest, writer, RARE, new ReplicaFiles(disk)),
                 new DiskParts(disk, engines, store, 0, ROOM_CHECK),
-                EntryId.NONE,
+                recovered,
                 clock::get)));
         inspect(() -> last);
         return this;

@@ -3,14 +3,15 @@ package io.balsa.machine.apply;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.model.AllShardsQuery;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.Payload;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.store.Store;
 import io.balsa.typed.DiskHandlers;
@@ -64,7 +65,7 @@ final class OwnKeysOnDiskTest {
     void nameTheKeys() {
         Sharding owning = Sharding.NONE.owning(Optional.of(new OwnKeys(SET, SET.shardOf(OWN))));
         leader.apply(new Payload.Reconfigure(
-                Configuration.NONE.atFormatLevel(FormatLevel.SEVENTH).with(Decisions.NONE.with(owning))));
+                Configuration.NONE.atFormatLevel(Levels.SEVENTH).with(Decisions.NONE.with(owning))));
     }
 
     private boolean refusesToOpen(DiskApplier replica, String lot) {
@@ -90,7 +91,7 @@ final class OwnKeysOnDiskTest {
     }
 
     @Test
-    void aForeignQueryDoesNotWaitButAnOlderClientMayAskAllShards() {
+    void aForeignQueryDoesNotWaitButIsAnsweredForAllShards() {
         byte[] foreign = lots.encode(new Lots.Has(FOREIGN));
 
         leader.ask(WaitingQuery.onlyIfReady(foreign), Optional.of(60_000L));
@@ -98,6 +99,6 @@ final class OwnKeysOnDiskTest {
         byte[] answer =
                 leader.client.expectMessageClass(ClientReply.Queried.class).answers()[0];
         assertThat(lots.versionThatRefused(answer)).hasValue(1);
-        assertThat(leader.query(foreign)).asString(UTF_8).isEqualTo("+false");
+        assertThat(leader.query(AllShardsQuery.of(foreign))).asString(UTF_8).isEqualTo("+false");
     }
 }

@@ -19,7 +19,6 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.OwnKeys;
 import io.balsa.model.Payload;
@@ -27,6 +26,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.ReplicaFiles;
 import io.balsa.typed.Lots;
@@ -61,7 +61,7 @@ final class OwnKeysTest {
     private void configure(Optional<OwnKeys> keys) {
         Decisions decisions = Decisions.NONE.with(Sharding.NONE.owning(keys));
         Payload change = new Payload.Reconfigure(
-                Configuration.NONE.atFormatLevel(FormatLevel.SEVENTH).with(decisions));
+                Configuration.NONE.atFormatLevel(Levels.SEVENTH).with(decisions));
         last++;
         shard.commit(last, Entries.of(entry(last, 1, change)));
     }
@@ -137,10 +137,6 @@ final class OwnKeysTest {
                 .hasValue(1);
         assertThat(ask(lots.encode(new Lots.Has(OWN)))).asString(UTF_8).isEqualTo("+false");
         assertThat(ask(AllShardsQuery.of(foreign))).asString(UTF_8).isEqualTo("+false");
-        assertThat(ask(foreign, Optional.empty(), Optional.empty()))
-                .as("an older client may have sent it to all shards")
-                .asString(UTF_8)
-                .isEqualTo("+false");
     }
 
     @Test

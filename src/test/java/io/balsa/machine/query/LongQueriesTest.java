@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.machine.ScriptedDiskMachine;
 import io.balsa.machine.apply.DiskApplier;
 import io.balsa.model.DiskQuota;
-import io.balsa.model.FormatLevel;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ final class LongQueriesTest {
 
     @BeforeEach
     void configure() {
-        server.configure(FormatLevel.FOURTH, DiskQuota.NONE);
+        server.configure(Levels.FOURTH, DiskQuota.NONE);
     }
 
     @AfterEach

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.datatype.pcollections.PCollectionsModule;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.machine.Measurable;
 import io.balsa.machine.session.LimitedReplica;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.released.Levels;
 import io.balsa.typed.Codec;
 import io.balsa.typed.Codecs;
 import io.balsa.typed.Command;
@@ -188,7 +188,7 @@ final class MeasuredQuotaTest {
     }
 
     private static LimitedReplica replica(TypedMachine<?> machine, long quota) {
-        return new LimitedReplica(machine, FormatLevel.EIGHTH, quota, 10);
+        return new LimitedReplica(machine, Levels.EIGHTH, quota, 10);
     }
 
     private static String outcome(LimitedReplica replica, Command<?> command) {
@@ -282,9 +282,9 @@ final class MeasuredQuotaTest {
 
     /** Returns a replica that has got its quota after 100 jobs, which take 400 kB with custom codecs. */
     private static LimitedReplica filledBeyond(Queue queue, long quota) {
-        LimitedReplica replica = new LimitedReplica(queue, FormatLevel.SEVENTH, quota, 10);
+        LimitedReplica replica = new LimitedReplica(queue, Levels.SEVENTH, quota, 10);
         assertThat(fill(replica, new Add(1000), 99)).isEqualTo(99);
-        replica.configure(FormatLevel.EIGHTH, quota);
+        replica.configure(Levels.EIGHTH, quota);
         assertThat(outcome(replica, new Add(1000))).isEqualTo(DONE);
         assertThat(outcome(replica, new Drop(0))).isEqualTo(DONE);
         return replica;
@@ -306,7 +306,7 @@ final class MeasuredQuotaTest {
         assertThat(LimitedReplica.refusal(replica.apply(0, ENCODER.encode(new Claim()))))
                 .hasValueSatisfying(refused -> assertThat(refused.nextStep()).contains("a larger raft.quota"));
 
-        replica.configure(FormatLevel.EIGHTH, 200_000);
+        replica.configure(Levels.EIGHTH, 200_000);
 
         assertThat(outcome(replica, new Claim())).isEqualTo(DONE);
     }
@@ -340,10 +340,10 @@ final class MeasuredQuotaTest {
 
     @Test
     void olderEntriesAreNotRefused() {
-        LimitedReplica replica = new LimitedReplica(new Queue(), FormatLevel.SEVENTH, 50_000, 10);
+        LimitedReplica replica = new LimitedReplica(new Queue(), Levels.SEVENTH, 50_000, 10);
         assertThat(fill(replica, new Add(1000), 100)).isEqualTo(100);
 
-        replica.configure(FormatLevel.EIGHTH, 50_000);
+        replica.configure(Levels.EIGHTH, 50_000);
 
         assertThat(fill(replica, new Add(1000), 100)).isOne();
     }

@@ -16,9 +16,9 @@ import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.session.CommandResult;
 import io.balsa.machine.session.LimitedReplica;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.released.Levels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 final class QuotaTest {
     private static final int QUOTA = 10_000;
 
-    private final LimitedReplica replica = new LimitedReplica(FormatLevel.FOURTH, QUOTA, 100);
+    private final LimitedReplica replica = new LimitedReplica(Levels.FOURTH, QUOTA, 100);
     private final long session = replica.open();
 
     @Test
@@ -106,11 +106,11 @@ final class QuotaTest {
 
     @Test
     void aStateThatWasTooLargeBeforeTheQuotaIsKeptAndReported() {
-        LimitedReplica released = new LimitedReplica(FormatLevel.THIRD, QUOTA, 100);
+        LimitedReplica released = new LimitedReplica(Levels.THIRD, QUOTA, 100);
         released.apply(0, put("a", 2 * QUOTA));
         assertThat(released.outcome(0, put("b", 1))).isEqualTo("DONE");
 
-        released.configure(FormatLevel.FOURTH, QUOTA);
+        released.configure(Levels.FOURTH, QUOTA);
 
         assertThat(released.alarms()).containsExactly(Alarm.QUOTA_EXCEEDED);
         assertThat(released.outcome(0, put("c", 1))).isEqualTo("QUOTA");
@@ -118,13 +118,13 @@ final class QuotaTest {
 
     @Test
     void aMachineOfAProgramIsRefusedOnlyIfItReportsItsSize() {
-        LimitedReplica sized = new LimitedReplica(new SizedTally(), FormatLevel.FOURTH, QUOTA, 100);
+        LimitedReplica sized = new LimitedReplica(new SizedTally(), Levels.FOURTH, QUOTA, 100);
         sized.apply(0, new byte[QUOTA]);
         assertThat(sized.outcome(0, new byte[1])).isEqualTo("QUOTA");
         assertThat(sized.outcome(0, new byte[0])).isEqualTo("DONE");
         assertThat(sized.outcome(0, new byte[1])).isEqualTo("DONE");
 
-        LimitedReplica plain = new LimitedReplica(new Tally(), FormatLevel.FOURTH, 1, 100);
+        LimitedReplica plain = new LimitedReplica(new Tally(), Levels.FOURTH, 1, 100);
         plain.apply(plain.open(), acquire("fills the quota"));
         assertThat(plain.alarms()).containsExactly(Alarm.QUOTA_EXCEEDED);
         assertThat(plain.outcome(0, new byte[1])).isEqualTo("DONE");
@@ -140,7 +140,7 @@ final class QuotaTest {
 
     @Test
     void aRestoredReplicaDecidesAlikeAndAnEmptyStateHasNoSize() throws IOException {
-        LimitedReplica one = new LimitedReplica(FormatLevel.FOURTH, 6_000, 4);
+        LimitedReplica one = new LimitedReplica(Levels.FOURTH, 6_000, 4);
         LimitedReplica other = one.restored();
         Random random = new Random(1);
         long[] ids = new long[5];

@@ -12,7 +12,6 @@ import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -20,6 +19,7 @@ import io.balsa.model.SkipCause;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.RefusedCommand;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.storage.ReplicaFiles;
 import java.io.OutputStream;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 final class PoisonCommandsTest {
     private static final ActorTestKit KIT = ApplierHarness.kit();
     private static final Configuration MEMBERS =
-            Configuration.of(Map.of(NodeId.of("n1"), "a")).atFormatLevel(FormatLevel.FOURTH);
+            Configuration.of(Map.of(NodeId.of("n1"), "a")).atFormatLevel(Levels.FOURTH);
     private static final Payload POISON = new Payload.Command(9, 1, 1, "poison".getBytes(UTF_8));
     private static final Entries LOG = Entries.of(
             entry(1, 1, new Payload.Reconfigure(MEMBERS)),

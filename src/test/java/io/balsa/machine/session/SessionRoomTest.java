@@ -11,10 +11,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.lock.LockCommand;
 import io.balsa.machine.Holdings;
 import io.balsa.machine.SessionMachine;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Holding;
 import io.balsa.protocol.SessionList;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.released.Levels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 final class SessionRoomTest {
     private static final SessionList.Query ALL = new SessionList.Query(0, new byte[0]);
 
-    private final LimitedReplica replica = new LimitedReplica(FormatLevel.FOURTH, 0, 20);
+    private final LimitedReplica replica = new LimitedReplica(Levels.FOURTH, 0, 20);
 
     @Test
     void holdersLeaveATenthOfTheSessionsToOthers() throws IOException {
@@ -66,7 +66,7 @@ final class SessionRoomTest {
     void theHoldersOfAnInstalledSnapshotAreCountedAnew() throws IOException {
         replica.apply(hold(replica, 17).get(0), ephemeral("key"));
         assertThat(replica.alarms()).isEmpty();
-        LimitedReplica leader = new LimitedReplica(FormatLevel.FOURTH, 0, 20);
+        LimitedReplica leader = new LimitedReplica(Levels.FOURTH, 0, 20);
         hold(leader, 18);
 
         replica.install(leader);
@@ -76,12 +76,12 @@ final class SessionRoomTest {
 
     @Test
     void aFullTableOfAnOlderLevelIsReportedAndHasRoomAfterTheUpgrade() {
-        LimitedReplica released = new LimitedReplica(FormatLevel.THIRD, 0, 20);
+        LimitedReplica released = new LimitedReplica(Levels.THIRD, 0, 20);
         hold(released, 20);
         assertThat(released.open()).isZero();
         assertThat(released.alarms()).containsExactly(Alarm.SESSIONS_FULL);
 
-        released.configure(FormatLevel.FOURTH, 0);
+        released.configure(Levels.FOURTH, 0);
 
         assertThat(released.outcome(released.open(), put("k", 1))).isEqualTo("DONE");
         assertThat(released.alarms()).containsExactly(Alarm.SESSIONS_FULL);
@@ -105,7 +105,7 @@ final class SessionRoomTest {
     @Test
     void aFullTableLooksAtFewHoldersForEachEntry() {
         LookedAt main = new LookedAt();
-        LimitedReplica full = new LimitedReplica(main, FormatLevel.FOURTH, 0, 2_000);
+        LimitedReplica full = new LimitedReplica(main, Levels.FOURTH, 0, 2_000);
         hold(full, 1_000).forEach(session -> full.apply(session, bytes("hold")));
         IntStream.range(0, 1_100).forEach(i -> full.open());
         main.looks = 0;
@@ -156,7 +156,7 @@ final class SessionRoomTest {
 
     @Test
     void theQuotaLimitsTheSessions() {
-        LimitedReplica small = new LimitedReplica(FormatLevel.FOURTH, 1 << 20, 10_000);
+        LimitedReplica small = new LimitedReplica(Levels.FOURTH, 1 << 20, 10_000);
         IntStream.range(0, 2_100).forEach(i -> small.open());
 
         assertThat(small.sessions().count()).isEqualTo(2_048);
@@ -164,7 +164,7 @@ final class SessionRoomTest {
 
     @Test
     void largeRepliesDoNotEndASessionWithSmallOnes() {
-        LimitedReplica small = new LimitedReplica(FormatLevel.FOURTH, 1 << 20, 20);
+        LimitedReplica small = new LimitedReplica(Levels.FOURTH, 1 << 20, 20);
         long modest = small.open();
         long index = small.apply(modest, 1, put("k", 1)).index();
 
@@ -179,7 +179,7 @@ final class SessionRoomTest {
 
     @Test
     void abandonedSessionsLoseTheirRepliesBeforeALargerOneInUse() {
-        LimitedReplica small = new LimitedReplica(FormatLevel.FOURTH, 1 << 20, 10_000);
+        LimitedReplica small = new LimitedReplica(Levels.FOURTH, 1 << 20, 10_000);
         long steady = small.open();
         IntStream.range(0, 200).forEach(i -> small.apply(steady, put("k", 1)));
 
@@ -232,7 +232,7 @@ final class SessionRoomTest {
 
     @Test
     void aLongListHasPages() {
-        LimitedReplica many = new LimitedReplica(FormatLevel.FOURTH, 0, 2_000);
+        LimitedReplica many = new LimitedReplica(Levels.FOURTH, 0, 2_000);
         List<Long> holders = hold(many, 1_500);
 
         List<Long> listed = new ArrayList<>();

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.RecordingMachine;
 import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.Payload;
 import io.balsa.protocol.reply.ClientReply.Status;
+import io.balsa.released.Levels;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -39,10 +39,10 @@ final class SessionsTest {
     @Test
     void entriesOfOlderFormatLevelsAreReplayedInTheOrderOfTheLog() {
         long session = open(8);
-        sessions.use(Configuration.NONE.atFormatLevel(FormatLevel.SEVENTH));
+        sessions.use(Configuration.NONE.atFormatLevel(Levels.SEVENTH));
         command(session, 2, 1, "b");
         command(session, 1, 1, "a");
-        sessions.use(Configuration.NONE.atFormatLevel(FormatLevel.EIGHTH));
+        sessions.use(Configuration.NONE.atFormatLevel(Levels.EIGHTH));
 
         assertThat(command(session, 4, 1, "d").isOutOfTurn()).isTrue();
         assertThat(machine.told()).containsExactly("2:b", "3:a");

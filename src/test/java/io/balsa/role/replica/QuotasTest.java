@@ -9,10 +9,10 @@ import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
+import io.balsa.released.Levels;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ final class QuotasTest {
 
     @Test
     void theLogKeepsTheQuotaBesideAllOtherDecisions() {
-        Configuration members = Configuration.of(Map.of(NodeId.of("n"), "a")).atFormatLevel(FormatLevel.FOURTH);
+        Configuration members = Configuration.of(Map.of(NodeId.of("n"), "a")).atFormatLevel(Levels.FOURTH);
         for (Decisions others :
                 List.of(Decisions.NONE, Decisions.NONE.withQuota(7).playing("m", 2))) {
             for (DiskQuota quota : List.of(DiskQuota.NONE, disk(0), new DiskQuota(Long.MAX_VALUE, false))) {

@@ -60,7 +60,7 @@ final class LeaderChecks {
      */
     void checkMembershipChange(Inspection now, long committed) {
         ObservedServer leader = observedServers.apply(now.id());
-        int open = leader.configurationsAfter(committed);
+        int open = leader.configurationsAfter(committed) - (leader.raisesToFloorAfter(committed) ? 1 : 0);
         require(open <= 1, "One change at a time", now, open + " configurations are not committed");
         boolean decided = leader.configurationsAfter(now.commitIndex()) == 0;
         if (decided && !leader.configuration().isVoter(now.id())) {

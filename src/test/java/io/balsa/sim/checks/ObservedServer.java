@@ -2,6 +2,7 @@ package io.balsa.sim.checks;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.sim.checks.ReferenceLog.Committed;
@@ -73,6 +74,16 @@ public final class ObservedServer {
     /** How many configurations its log holds after this index. */
     int configurationsAfter(long index) {
         return configurations.tailMap(index, false).size();
+    }
+
+    /** Whether its newest configuration raises one after this index to the floor, and changes no member. */
+    boolean raisesToFloorAfter(long index) {
+        Configuration old = configurations.get(previousConfigurationIndex());
+        return previousConfigurationIndex() > index
+                && old.rules().isBelowFloor()
+                && old.atFormatLevel(FormatLevel.FLOOR)
+                        .with(configuration().decisions())
+                        .equals(configuration());
     }
 
     /** The configurations that it has used from this index on. */

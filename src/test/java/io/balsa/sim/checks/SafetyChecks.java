@@ -3,7 +3,6 @@ package io.balsa.sim.checks;
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.sim.fixture.CheckedServer;
@@ -182,19 +181,11 @@ public final class SafetyChecks implements ClusterServer.Watcher {
         boolean waitsForRoom = server.stoppedForLackOfRoom() && isCausedBy(cause, StorageFullException.class);
         if (server.damage().hasDamagedFile() && isRefusal(cause)) {
             server.damage().retire();
-        } else if (cannotBeRefilled(server) && isCausedBy(cause, CorruptionException.class)) {
-            server.bootSoon();
         } else if (afterPoison.isPresent() && isCausedBy(cause, PoisonCommandException.class)) {
             afterPoison.get().accept(server);
         } else if (!waitsForRoom && !server.diskFaults().hasFailed()) {
             basicChecks.reportEnd(server.id(), cause);
         }
-    }
-
-    /** Below format level 4 a server with a damaged store ends. Its snapshot has no files, so its next start works. */
-    private boolean cannotBeRefilled(ClusterServer server) {
-        return server.damage().mayHaveDamagedStore()
-                && observed(server.id()).configuration().formatLevel() < FormatLevel.FOURTH;
     }
 
     /**

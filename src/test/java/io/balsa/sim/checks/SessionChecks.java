@@ -2,9 +2,9 @@ package io.balsa.sim.checks;
 
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
+import io.balsa.released.Levels;
 import io.balsa.sim.checks.ReferenceLog.Committed;
 import io.balsa.sim.runtime.Violation;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ public final class SessionChecks {
         } else if (entry.payload() instanceof Payload.CloseSession close) {
             open.remove(close.session());
         } else if (entry.payload() instanceof Payload.Reconfigure change) {
-            keepsOrder = change.configuration().formatLevel() >= FormatLevel.EIGHTH;
+            keepsOrder = change.configuration().formatLevel() >= Levels.EIGHTH;
         } else if (entry.payload() instanceof Payload.Command command && command.session() != 0) {
             if (keepsOrder && word != null) {
                 inOrder.add(word);

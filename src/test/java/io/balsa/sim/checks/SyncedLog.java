@@ -1,8 +1,8 @@
 package io.balsa.sim.checks;
 
 import io.balsa.model.EntryId;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.TermRanges;
+import io.balsa.released.Levels;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.fixture.CheckedServer;
 import io.balsa.sim.fixture.StoreFiles;
@@ -47,7 +47,7 @@ final class SyncedLog {
     }
 
     private static boolean isTooNew(SnapshotFile file) {
-        return !file.files().isEmpty() && file.snapshot().members().formatLevel() < FormatLevel.FOURTH;
+        return !file.files().isEmpty() && file.snapshot().members().formatLevel() < Levels.FOURTH;
     }
 
     private static EntryId snapshotOf(Storage storage) {

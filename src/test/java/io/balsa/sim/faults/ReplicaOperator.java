@@ -4,6 +4,7 @@ import io.balsa.config.Settings;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.sim.cluster.Cluster;
+import io.balsa.sim.cluster.OldFolders;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.fixture.ClusterServer;
 import io.balsa.sim.plan.FaultKind;
@@ -41,17 +42,19 @@ public final class ReplicaOperator {
         return plan.profile() != FaultProfile.PLAIN && !plan.reduction().calm().contains(Disturbance.COMPARISONS);
     }
 
-    /** Writes the settings of the servers, before they start. */
+    /** Writes the settings of the servers, and the folders of an older release, before they start. */
     public void configure() {
         if (isActive()) {
             Duration interval = Duration.ofMillis(50L << random.nextInt(5));
             environment.replicas(node -> new Settings.Replica(
                     SMALLEST_QUOTA + Math.floorMod(-node.name().hashCode(), 5), interval, false, purgeWithin()));
-            int oldest = plan.hasNamedMachines() ? FormatLevel.THIRD : FormatLevel.FIRST;
             // A member with a damaged disk cannot be upgraded, and would keep the cluster at its level.
             boolean upgrades =
                     random.nextBoolean() && !plan.runConditions().faults().contains(FaultKind.FILE_DAMAGE);
-            environment.formatsUpTo(upgrades ? random.nextInt(oldest, FormatLevel.NEWEST) : FormatLevel.NEWEST);
+            if (upgrades) {
+                environment.holdAtFloor();
+                OldFolders.fill(cluster, random.nextInt(FormatLevel.FIRST, FormatLevel.NEWEST), random);
+            }
         }
     }
 
@@ -96,9 +99,7 @@ public final class ReplicaOperator {
 
     /** Whether the members compare their replicas. */
     public boolean expectsComparison() {
-        return isActive()
-                && cluster.members().newest().formatLevel() >= FormatLevel.FOURTH
-                && cluster.clusterState().runningMembers().size() > 1;
+        return isActive() && cluster.clusterState().runningMembers().size() > 1;
     }
 
     /** Whether each member that runs has found another one with its state at the end of the log. */

@@ -70,7 +70,6 @@ public final class LastingRun {
         environment = ClusterEnvironment.of(seed, TUNING);
         prepare.accept(environment);
         environment.shippedTimings();
-        environment.newestFormats();
         environment.network().passObjects();
         environment.network().keepOrder();
         if (plan.has(LastingFault.SUSPENDED)) {

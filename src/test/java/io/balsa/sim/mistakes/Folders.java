@@ -1,7 +1,6 @@
 package io.balsa.sim.mistakes;
 
 import io.balsa.model.Configuration;
-import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.disk.SimDisk;
@@ -115,7 +114,7 @@ final class Folders {
     }
 
     private static Configuration forced(List<NodeId> members) {
-        return SimEnvironment.configuration(members).atFormatLevel(FormatLevel.FOURTH);
+        return SimEnvironment.configuration(members);
     }
 
     private StorageOptions options(NodeId id, String clusterId) {

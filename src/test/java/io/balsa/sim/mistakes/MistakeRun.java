@@ -39,7 +39,9 @@ public final class MistakeRun {
         this.plan = plan;
         environment = ClusterEnvironment.of(run.seed(), conditions.tuning());
         prepare.accept(environment);
-        environment.formatsUpTo(plan.upgrade() ? FormatLevel.FOURTH : FormatLevel.NEWEST);
+        if (plan.upgrade()) {
+            environment.holdAtFloor();
+        }
         environment.listenBeforeFounding();
         environment.network().passObjects();
         List<NodeId> all = new ArrayList<>(conditions.ids());

@@ -67,9 +67,7 @@ public final class FaultRun {
         Arrays.stream(FaultKind.values()).forEach(kind -> counts.add(kind.name(), 0));
         environment = ClusterEnvironment.of(plan.seed(), plan.runConditions().tuning());
         prepare.accept(environment);
-        if (plan.hasNamedMachines()) {
-            environment.newestFormats();
-        }
+        if (plan.hasNamedMachines()) {}
         environment.contestedLeases(plan.runConditions().contestedLeases());
         environment.preferences(plan.runConditions().preferences());
         cluster = Cluster.in(
@@ -136,9 +134,6 @@ public final class FaultRun {
         environment.driftingClocks(
                 plan.runConditions().driftingClocks() || plan.runConditions().contestedLeases() ? DRIFT : 0);
         cluster.boot();
-        if (plan.hasNamedMachines()) {
-            await(() -> formatLevel() >= FormatLevel.THIRD, "all servers use the formats of named machines");
-        }
     }
 
     private void execute() {
@@ -272,7 +267,7 @@ public final class FaultRun {
     private void countMembers() {
         counts.add("configurations", cluster.safety().membershipChecks().changes());
         counts.add("promoted", cluster.safety().membershipChecks().promotions());
-        counts.add("newFormats", formatLevel() > FormatLevel.FIRST ? 1 : 0);
+        counts.add("newFormats", formatLevel() == FormatLevel.NEWEST ? 1 : 0);
         faultInjector.membershipFaults().count(counts);
     }
 

@@ -180,22 +180,6 @@ public final class ShardedNode {
         return this;
     }
 
-    /** Lets the next process accept no newer format level. */
-    public void stayAt(int formatLevel) {
-        SimSettings usual = SimSettings.usual(Tuning.ORDINARY);
-        Settings.Membership held = new Settings.Membership(
-                false,
-                1,
-                SimSettings.CATCH_UP_ROUNDS,
-                SimSettings.CATCH_UP_TIMEOUT,
-                4,
-                formatLevel,
-                Optional.empty(),
-                false);
-        settings = new SimSettings(usual.tuning(), usual.timing(), held, usual.replica(), usual.store())
-                .of(id(), settings.bootstrap());
-    }
-
     /** Gives the next process a quota. */
     public void limitTo(long quotaBytes) {
         SimSettings usual = SimSettings.usual(Tuning.ORDINARY);

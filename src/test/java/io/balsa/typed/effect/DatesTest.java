@@ -2,7 +2,7 @@ package io.balsa.typed.effect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import io.balsa.typed.Effect;
 import io.balsa.typed.protocol.ReaderReply;
 import java.time.Duration;
@@ -105,7 +105,7 @@ final class DatesTest {
     /** A node of 1.1.0 in the same cluster must have the same replies and snapshots. */
     @Test
     void belowLevelSixOnlyAStateMachineThatUsesDatesKeepsOne() {
-        replica.atLevel(FormatLevel.FIFTH);
+        replica.atLevel(Levels.FIFTH);
         replica.run("emit a");
         replica.notes();
         byte[] before = replica.snapshot();

@@ -18,6 +18,7 @@ import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.EffectReport;
 import io.balsa.model.FormatLevel;
+import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.model.SkipCause;
@@ -72,7 +73,7 @@ final class EffectReplica {
 
     void atLevel(int next) {
         level = next;
-        effects().atFormatLevel(next);
+        effects().use(new Rules(next));
     }
 
     KeptEffects effects() {

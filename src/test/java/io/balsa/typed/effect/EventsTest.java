@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.machine.KeptEffects;
 import io.balsa.model.EffectReport;
-import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import io.balsa.typed.protocol.EffectRequest;
 import io.balsa.typed.protocol.EffectRequest.Confirm;
 import io.balsa.typed.protocol.EffectRequest.Pass;
@@ -105,7 +105,7 @@ final class EventsTest {
 
     @Test
     void belowTheSeventhLevelNoEventIsPassed() {
-        replica.atLevel(FormatLevel.SIXTH);
+        replica.atLevel(Levels.SIXTH);
         replica.run("emit a");
         replica.send(new Register("database", 0));
         byte[] before = replica.snapshot();

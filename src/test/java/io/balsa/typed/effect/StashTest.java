@@ -4,7 +4,7 @@ import static io.balsa.machine.SessionMachine.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.model.FormatLevel;
+import io.balsa.released.Levels;
 import io.balsa.typed.effect.Scripted.Peek;
 import io.balsa.typed.effect.Scripted.Tokens;
 import io.balsa.typed.protocol.CutShort;
@@ -153,7 +153,7 @@ final class StashTest {
         Ticket further = replica.stash(0, "take q 1000");
         assertThat(replica.answer(further)).as("for a client of 1.1.0").isEqualTo("none");
         assertThat(replica.cutShort(further)).contains(CutShort.STASH_FULL);
-        replica.atLevel(FormatLevel.FIFTH);
+        replica.atLevel(Levels.FIFTH);
         assertThat(replica.run("take q 1000")).isEqualTo("none");
     }
 
@@ -224,9 +224,9 @@ final class StashTest {
 
     @Test
     void aCommandThatAnOlderReleaseHasStashedNeedsNoClient() {
-        replica.atLevel(FormatLevel.FIFTH);
+        replica.atLevel(Levels.FIFTH);
         replica.stash(0, "take q 600000");
-        replica.atLevel(FormatLevel.SIXTH);
+        replica.atLevel(Levels.SIXTH);
         Ticket newer = replica.stash(0, "take q 600000");
         replica.restart(1);
         IntStream.range(0, 20).forEach(second -> replica.effects().findAbandoned(1));

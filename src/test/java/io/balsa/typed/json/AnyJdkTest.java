@@ -9,7 +9,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.balsa.machine.KeptEffects;
 import io.balsa.machine.SessionMachine.Origin;
-import io.balsa.model.FormatLevel;
+import io.balsa.machine.apply.DiskApplier;
+import io.balsa.model.DiskQuota;
+import io.balsa.model.FormatLevel.Rules;
+import io.balsa.model.Payload;
+import io.balsa.released.Levels;
+import io.balsa.sim.disk.SimDisk;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
 import io.balsa.typed.Codec;
@@ -228,7 +233,7 @@ final class AnyJdkTest {
 
     @Test
     void aLogOfAnEarlierLevelIsReadAsItWas() {
-        machine.keptEffects().orElseThrow().atFormatLevel(FormatLevel.SIXTH);
+        machine.keptEffects().orElseThrow().use(new Rules(Levels.SIXTH));
         applies(book(BY_OTHER_RULES));
         applies(bookIn(NEW_ZONE));
         applies(bookIn("Test/Unknown"));
@@ -267,19 +272,20 @@ final class AnyJdkTest {
 
     @Test
     void aCommandThatWasRefusedStaysRefusedAfterAnUpdateOfTheJdk() {
-        try (TestCluster cluster = TestCluster.of(Meetings::new)
-                .nodes(1)
-                .setting("raft.format-level", FormatLevel.SIXTH)
-                .start()) {
-            assertThat(join(cluster.client().submit(bookIn("Test/Later"))).reply())
-                    .startsWith('-');
-            TestNode node = cluster.leader();
-            node.crash();
-            Book later = recordIn(added("Test/Later"));
-            node.restart(Meetings::new);
+        try (DiskApplier server = DiskApplier.on(new SimDisk())) {
+            server.start(new Meetings(), false).configure(Levels.SIXTH, DiskQuota.NONE);
+            assertThat(submit(server, bookIn("Test/Later"))).startsWith("DONE -");
+            added("Test/Later");
 
-            assertThat(join(TypedClient.of(cluster.client()).submit(later))).isOne();
+            server.startForReplay(new Meetings()).configure(Levels.SIXTH, DiskQuota.NONE);
+
+            assertThat(submit(server, bookIn("Test/Later"))).as("the replay").startsWith("DONE -");
+            assertThat(submit(server, bookIn("Test/Later"))).isEqualTo("DONE +1");
         }
+    }
+
+    private static String submit(DiskApplier server, byte[] command) {
+        return server.submit(List.of(new Payload.Command(0, 0, 0, command))).getFirst();
     }
 
     @Test
@@ -311,14 +317,14 @@ final class AnyJdkTest {
         "7, Europe/Berlin, true,  true"
     })
     void theCheckBeforeAStartReadsAsTheReplayWill(int level, String zone, boolean wasRefused, boolean isRead) {
-        assertThat(machine.encodingOfVersion(1).decodes().inReplay(bookIn(zone), level, wasRefused))
+        assertThat(machine.encodingOfVersion(1).decodes().inReplay(bookIn(zone), new Rules(level), wasRefused))
                 .contains(isRead);
     }
 
     @Test
     void aReplicaThatRefusesACommandAgainSaysSoAgain() {
         KeptEffects effects = machine.keptEffects().orElseThrow();
-        effects.atFormatLevel(FormatLevel.SIXTH);
+        effects.use(new Rules(Levels.SIXTH));
         effects.replaysRefusal(true);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.typed.UnknownNameReport");
@@ -334,21 +340,16 @@ final class AnyJdkTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6, +, 2020-07-01T13:00+02:00[Europe/Berlin]", "7, -, 2020-07-01T12:00+01:00[Europe/Berlin]"})
+    @CsvSource({"6, +, 2020-07-01T13:00:00+02:00[Europe/Berlin]", "7, -, 2020-07-01T12:00:00+01:00[Europe/Berlin]"})
     void stateOnDiskFollowsTheFormatLevelOfItsSnapshot(int level, char ofNewZone, String stored) {
-        try (TestCluster cluster = TestCluster.of(OnDisk::new)
-                .nodes(1)
-                .setting("raft.format-level", level)
-                .start()) {
-            TestNode node = cluster.leader();
-            assertThat(join(cluster.client().submit(bookIn(NEW_ZONE))).reply()).startsWith(ofNewZone);
-            join(cluster.client().admin().snapshot(node.id()));
-            join(cluster.client().submit(book(BY_OTHER_RULES)));
-            node.crash();
-            node.restart(OnDisk::new);
+        try (DiskApplier server = DiskApplier.on(new SimDisk())) {
+            server.start(new OnDisk(), false).configure(level, DiskQuota.NONE);
+            assertThat(submit(server, bookIn(NEW_ZONE))).startsWith("DONE " + ofNewZone);
+            server.snapshot();
 
-            assertThat(join(TypedClient.of(cluster.client()).read(new Last())).times())
-                    .hasToString("[" + stored + "]");
+            submit(server.start(new OnDisk(), false), book(BY_OTHER_RULES));
+
+            assertThat(server.query("Last {}".getBytes(UTF_8))).asString(UTF_8).contains(stored);
         }
     }
 
