@@ -434,8 +434,9 @@
     </profile>
     <!--
       mvn verify -Papi -Dmaven.test.skip: japicmp fails if a program for the last release would not link with a jar, or
-      would not compile. Its report is japicmp.txt in the folder of each module. Its own plugin for Maven is of no use here,
-      because that gives both versions one class path, or leaves the libraries out.
+      would not compile, unless a row of a table in CHANGELOG.md begins with full names and has that one. Its report is
+      japicmp.txt in the folder of each module. Its own plugin for Maven is of no use here, because that gives both
+      versions one class path, or leaves the libraries out.
     -->
     <profile>
       <id>api</id>
@@ -464,6 +465,16 @@
                     <property name="old" location="${last.release}/${project.artifactId}.jar"/>
                     <property name="new" location="${project.build.directory}/${project.build.finalName}.jar"/>
                     <property name="libraries" refid="maven.compile.classpath"/>
+                    <loadfile property="excused" srcFile="${maven.multiModuleProjectDirectory}/CHANGELOG.md">
+                      <filterchain>
+                        <linecontainsregexp><regexp pattern="^\| `io\.balsa\."/></linecontainsregexp>
+                        <tokenfilter delimoutput=";">
+                          <stringtokenizer delims="`"/>
+                          <containsregex pattern="^io\.balsa\."/>
+                        </tokenfilter>
+                      </filterchain>
+                    </loadfile>
+                    <property name="excused" value=""/>
                     <java classname="japicmp.JApiCmp" classpathref="maven.plugin.classpath" fork="true" failonerror="true"
                           output="${project.build.directory}/japicmp.txt" logError="true">
                       <jvmarg value="-XX:TieredStopAtLevel=1"/>
@@ -472,7 +483,7 @@
                       <arg line="--error-on-binary-incompatibility --error-on-source-incompatibility"/>
                       <!-- A public class may lose an internal interface, and a method that returns an internal class. -->
                       <arg value="--no-error-on-exclusion-incompatibility"/>
-                      <arg line="--exclude '@io.balsa.InternalApi;${api.internal}'"/>
+                      <arg line="--exclude '@io.balsa.InternalApi;${excused}${api.internal}'"/>
                     </java>
                   </target>
                 </configuration>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.balsa.persistence</module.name>
+    <api.skip>false</api.skip>
     <!-- All of Pekko must have the version of its queries. So this POM replaces Pekko's artifacts in the other modules. -->
     <pekko.version>${pekko-persistence.version}</pekko.version>
   </properties>

@@ -19,7 +19,7 @@ PART = re.compile(
     r"|\[(?P<text>[^][]*)\]\((?P<file>[^)#\s]*)(?P<anchor>#[^)\s]*)?\)|`(?P<code>[^`]+)`",
     re.MULTILINE | re.DOTALL,
 )
-# Matches Raft, io.balsa.Raft, Raft.start(…), Command<R> and @LowLevel.
+# Matches Raft, io.balsa.Raft, Raft.start(…), Command<R> and @RoutingKey.
 CLASS = re.compile(r"@?(?:io\.balsa\.(?:[a-z]+\.)*)?([A-Z]\w+)(?:[.#<(].*)?")
 
 

@@ -212,18 +212,6 @@ public final class Raft implements BalsaClient, AutoCloseable {
         return connection().read(query, maxAge);
     }
 
-    /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
-    @Deprecated
-    public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return read(query, consistency).thenApply(Applied::reply);
-    }
-
-    /** @deprecated use {@link #read(byte[], Duration)}, and take {@link Applied#reply} */
-    @Deprecated
-    public CompletionStage<byte[]> query(byte[] query, Duration maxAge) {
-        return read(query, maxAge).thenApply(Applied::reply);
-    }
-
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
         return connection().await(query, wait);

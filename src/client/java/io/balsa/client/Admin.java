@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.PeerAddress;
 import io.balsa.model.ShardSet;
@@ -192,7 +191,7 @@ public final class Admin {
     }
 
     /** Returns the API for requests to individual nodes, which returns their complete replies. */
-    @LowLevel
+    @InternalApi
     public NodeAdmin nodes() {
         return new ConnectionNodeAdmin(connection);
     }

@@ -1,12 +1,9 @@
 package io.balsa.client;
 
-import io.balsa.LowLevel;
-
 /**
  * The command was applied exactly once, but its reply cannot be sent: it is too large for a message to another process,
  * or the server had no room for it beside other large replies. Repeating the command does not bring the reply.
  */
-@LowLevel
 public final class AnswerTooLargeException extends OutcomeUnknownException {
     private final long index;
 

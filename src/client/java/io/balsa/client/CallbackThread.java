@@ -219,11 +219,6 @@ final class CallbackThread {
         return new Stage<>();
     }
 
-    /** Wraps a subscriber that runs on another thread, so that {@link #awaitCallbacks} waits for its calls too. */
-    <T> Consumer<T> awaited(Consumer<T> subscriber) {
-        return value -> awaited(() -> subscriber.accept(value)).run();
-    }
-
     /** Does the same for a task, from now on until it has run. */
     Runnable awaited(Runnable task) {
         Call call = new Call();

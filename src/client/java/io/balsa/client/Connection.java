@@ -4,16 +4,13 @@ import com.typesafe.config.Config;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.SingleRequest;
 import io.balsa.config.HttpClientSettings;
 import io.balsa.config.JarVersions;
 import io.balsa.config.ModulePath;
 import io.balsa.config.ProcessSettings;
-import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.Target;
-import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
@@ -21,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
 /**
  * The client of a cluster whose nodes run in other processes. One connection serves all threads of a program.
@@ -100,7 +96,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * @param target the cluster and group that must answer; an empty name is taken from the first node that answers
      * @param configuration {@code raft.client} has the settings of the client; only defaults are added
      */
-    @LowLevel
     public static Connection open(List<String> endpoints, Target target, Config configuration) {
         JarVersions.requireEqual();
         if (!HttpClientSettings.hasHttp(endpoints)) {
@@ -123,7 +118,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
      *     have been applied
      * @param sequence starting at 1
      */
-    @LowLevel
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
         Objects.requireNonNull(command, "command");
         return runtime.sendChange(answer -> transport.send(SingleRequest.submit(session, sequence, command), answer));
@@ -140,7 +134,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /** Queries the state machine, with options that {@link Consistency} does not have. */
-    @LowLevel
     public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
         return runtime.beginForProgram(() -> runtime.requestQueue().read(query, freshness));
     }
@@ -176,7 +169,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
     }
 
     /** Opens a session for {@link #submit(long, long, byte[])}. */
-    @LowLevel
     public CompletionStage<Long> openSession() {
         return runtime.sendHarmless(answer -> transport.send(SingleRequest.openSession(), answer));
     }
@@ -189,30 +181,15 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * @param timeToLive the cluster shortens it to its {@code raft.session.expire-after}
      * @return the session, and how long it lives.
      */
-    @LowLevel
+    @InternalApi
     public CompletionStage<ClientReply.SessionOpened> openSession(Duration timeToLive) {
         return runtime.sendHarmless(answer -> transport.openKept(timeToLive, answer));
     }
 
     /** Closes a session. Succeeds even if there is no such session. */
-    @LowLevel
     public CompletionStage<Void> closeSession(long session) {
         return runtime.<Long>sendChange(answer -> transport.closeSession(session, answer))
                 .thenAccept(closed -> {});
-    }
-
-    /**
-     * Passes committed entries to a subscriber, starting at {@code from}, until the connection is closed. They may come
-     * from any server. The next ones are sent when the subscriber returns.
-     *
-     * @param subscriber called by one thread at a time; may block
-     * @return a stage that fails when no server has the next entries any more, and completes when the connection is
-     *     closed
-     */
-    @LowLevel
-    public CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
-        Objects.requireNonNull(subscriber, "subscriber");
-        return runtime.subscribe(from, subscriber);
     }
 
     /**
@@ -240,60 +217,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
     @InternalApi
     public ConnectionRuntime runtime() {
         return runtime;
-    }
-
-    /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
-    @Deprecated
-    public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return read(query, consistency).thenApply(Applied::reply);
-    }
-
-    /** @deprecated use {@link #read(byte[], Freshness)}, and take {@link Applied#reply} */
-    @Deprecated
-    public CompletionStage<byte[]> query(byte[] query, Freshness freshness) {
-        return read(query, freshness).thenApply(Applied::reply);
-    }
-
-    /** @deprecated use {@link Admin#status}, or {@link NodeAdmin#status} */
-    @Deprecated
-    public CompletionStage<AdminReply.Status> status(String endpoint) {
-        return admin().nodes().status(endpoint);
-    }
-
-    /** @deprecated use {@link NodeAdmin#condition} of {@code admin().nodes()} */
-    @Deprecated
-    public CompletionStage<AdminReply.Condition> condition(String endpoint) {
-        return admin().nodes().condition(endpoint);
-    }
-
-    /** @deprecated use {@link NodeAdmin#log} of {@code admin().nodes()} */
-    @Deprecated
-    public CompletionStage<AdminReply.LogPage> log(String endpoint, long from, long to) {
-        return admin().nodes().log(endpoint, from, to);
-    }
-
-    /** @deprecated use {@link Admin#transferLeadership}, or {@link NodeAdmin#transfer} */
-    @Deprecated
-    public CompletionStage<AdminReply.Transferred> transfer(String endpoint, Optional<String> to) {
-        return admin().nodes().transfer(endpoint, to);
-    }
-
-    /** @deprecated use {@link Admin#snapshot}, or {@link NodeAdmin#snapshot} */
-    @Deprecated
-    public CompletionStage<AdminReply.SnapshotTaken> snapshot(String endpoint) {
-        return admin().nodes().snapshot(endpoint);
-    }
-
-    /** @deprecated use {@link NodeAdmin#snapshots} of {@code admin().nodes()} */
-    @Deprecated
-    public CompletionStage<AdminReply.Snapshots> snapshots(String endpoint) {
-        return admin().nodes().snapshots(endpoint);
-    }
-
-    /** @deprecated use {@link Admin#add} and related methods, or {@link NodeAdmin#changeMembers} */
-    @Deprecated
-    public CompletionStage<AdminReply.MembersChanged> changeMembers(String endpoint, Members members) {
-        return admin().nodes().changeMembers(endpoint, members);
     }
 
     @InternalApi

@@ -75,7 +75,7 @@ record ConnectionNodeAdmin(Connection connection, Optional<String> shard) implem
     }
 
     /** Passes an outcome on, unless the node has answered with another kind of reply. */
-    static <T extends AdminReply> Consumer<Outcome<AdminReply>> expecting(
+    private static <T extends AdminReply> Consumer<Outcome<AdminReply>> expecting(
             Class<T> kind, String node, Consumer<? super Outcome<T>> answer) {
         return outcome -> {
             if (outcome instanceof Outcome.Refused<AdminReply> refused) {

@@ -172,21 +172,6 @@ public final class ConnectionRuntime {
         return callbacks.filter(CallbackThread::isCurrentThread).isPresent();
     }
 
-    /** Implements {@link Connection#subscribe(long, Consumer)}. */
-    CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
-        CompletableFuture<Void> cancelled = new CompletableFuture<>();
-        Consumer<Delivered> whileOpen =
-                delivered -> Optional.of(delivered).filter(any -> !isClosed()).ifPresent(subscriber);
-        Consumer<Delivered> awaited =
-                callbacks.map(thread -> thread.awaited(whileOpen)).orElse(whileOpen);
-        return beginForProgram(() -> this.<Void>send(
-                ended -> transport.subscribe(BlockingSubscriber.of(from, awaited, cancelled, ended, environment())),
-                reason -> {
-                    shared.ifPresent(share -> cancelled.complete(null)); // the client goes on without this share
-                    return isClosedInOrder() ? new Outcome.Done<>(null) : new Outcome.Unavailable<>(reason);
-                }));
-    }
-
     /** Implements {@link Connection#shards}. */
     CompletionStage<Shards> shards(String set) {
         return beginForProgram(() -> shards.open(direct.runtime(), set, timers.deadline(connection.timeout()))

@@ -1,6 +1,6 @@
 package io.balsa.client;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 
 /**
@@ -10,9 +10,5 @@ import io.balsa.model.Entries;
  * @param commitIndex commit index of the server that sent them
  * @param generation of that server's log, which grows with each restore and each forced recovery; 0 before the first
  */
-@LowLevel
-public record Delivered(Entries entries, long commitIndex, long generation) {
-    public Delivered(Entries entries, long commitIndex) {
-        this(entries, commitIndex, 0);
-    }
-}
+@InternalApi
+public record Delivered(Entries entries, long commitIndex, long generation) {}

@@ -248,12 +248,6 @@ public final class KeptSession implements AutoCloseable {
         return ShardSet.mayBeShard(target.group()) ? "the shard " + target.group() : "the main group";
     }
 
-    /** @deprecated use {@code machine(machine).submit(command)} */
-    @Deprecated
-    public CompletionStage<Applied> submit(String machine, byte[] command) {
-        return machine(machine).submit(command);
-    }
-
     /**
      * Closes the session, and releases everything that it holds. Waits up to two seconds for the cluster to confirm.
      * Without a confirmation, the session expires after its time to live.

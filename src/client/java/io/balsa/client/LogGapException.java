@@ -1,13 +1,11 @@
 package io.balsa.client;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 
 /**
  * The next entries of a subscription are not in the log: a snapshot has replaced them, or the cluster was restored,
  * recovered or set up anew.
  */
-@LowLevel
 public final class LogGapException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
@@ -37,7 +36,6 @@ import java.util.function.Consumer;
  * although it was applied once, and a command of an expired session was not applied at all. To learn what has
  * happened, let a typed machine emit events, and read those.
  */
-@LowLevel
 public final class LogSubscription implements AutoCloseable {
     private final Connection connection;
     private final Optional<String> machine;

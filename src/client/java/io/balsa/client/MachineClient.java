@@ -3,7 +3,6 @@ package io.balsa.client;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.MachineAddress;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** What {@link BalsaClient#machine} returns: the client of one of several state machines. */
-@LowLevel
 public final class MachineClient implements BalsaClient {
     private final Connection connection;
     private final String name;
@@ -49,12 +47,6 @@ public final class MachineClient implements BalsaClient {
     @Override
     public CompletionStage<Applied> read(byte[] query, Duration maxAge) {
         return request(direct -> direct.read(MachineAddress.put(name, query), maxAge));
-    }
-
-    /** @deprecated use {@link #read(byte[], Consistency)}, and take {@link Applied#reply} */
-    @Deprecated
-    public CompletionStage<byte[]> query(byte[] query, Consistency consistency) {
-        return read(query, consistency).thenApply(Applied::reply);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply;
@@ -15,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  * and nothing was changed. A request that changes something is sent once; if the node may have received it, its stage
  * fails with an {@link OutcomeUnknownException} instead. Programs do not implement this interface.
  */
-@LowLevel
+@InternalApi
 public interface NodeAdmin {
     /** Returns the status of the node, and its view of the cluster. */
     CompletionStage<AdminReply.Status> status(String address);
@@ -58,13 +57,11 @@ public interface NodeAdmin {
     CompletionStage<AdminReply.MembersChanged> changeMembers(String address, Members members);
 
     /** Returns the same requests to the servers of a shard. */
-    @InternalApi
     default NodeAdmin ofShard(String group) {
         throw Admin.refused("only the requests of a connection reach shards");
     }
 
     /** Asks any question. The stage fails if the answer is of another kind. */
-    @InternalApi
     default <T extends AdminReply> CompletionStage<T> ask(String address, AdminQuestion question, Class<T> kind) {
         return CompletableFuture.failedFuture(Admin.refused("only the NodeAdmin of a connection asks " + question));
     }

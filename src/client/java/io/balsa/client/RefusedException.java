@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.OwnKeys;
 
@@ -31,7 +30,6 @@ public final class RefusedException extends RuntimeException {
     }
 
     /** Returns the kind of the refusal. */
-    @LowLevel
     public Outcome.Refusal refusal() {
         return refusal;
     }

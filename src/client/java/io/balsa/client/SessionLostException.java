@@ -1,12 +1,9 @@
 package io.balsa.client;
 
-import io.balsa.LowLevel;
-
 /**
  * The session was closed, the cluster has ended it, or it could not be renewed in time. Others can get what it held. A
  * command that fails with this may or may not have been applied.
  */
-@LowLevel
 public final class SessionLostException extends RuntimeException {
     public SessionLostException(String message) {
         super(message);

@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import io.balsa.LowLevel;
 import io.balsa.model.ShardSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.function.UnaryOperator;
  * may use them. Most programs need only {@link io.balsa.typed.TypedClient#ofSet} or {@link
  * io.balsa.coordination.Coordination#ofSet}, which choose the shard themselves.
  */
-@LowLevel
 public final class Shards {
     private final ShardSet set;
     private final List<BalsaClient> clients;

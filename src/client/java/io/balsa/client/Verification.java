@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import io.balsa.protocol.reply.AdminReply.Replica;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -32,10 +31,9 @@ import java.util.stream.Collectors;
  * @param shards the result of each shard, by its name. The components before it are about the main group
  * @param unverified why other shards could not be compared; each message begins with the shard
  */
-@LowLevel
 public record Verification(
         long index,
-        SortedMap<String, Digests> digests,
+        @InternalApi SortedMap<String, Digests> digests,
         SortedMap<String, Omission> omitted,
         List<String> suspended,
         long agreedIndex,

@@ -2,14 +2,12 @@ package io.balsa.config;
 
 import com.typesafe.config.ConfigOrigin;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.util.List;
 
 /**
  * A configuration with which a node cannot start. The node's process then ends with exit code 6. The message lists
  * every problem on a line of its own, with file and line number.
  */
-@LowLevel
 public final class BadConfigException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,7 +1,6 @@
 package io.balsa.config;
 
 import com.typesafe.config.Config;
-import io.balsa.LowLevel;
 import java.time.Duration;
 
 /**
@@ -19,7 +18,6 @@ import java.time.Duration;
  *     leader
  * @param clockDriftPercent {@code raft.read.clock-drift-percent}: how much a clock may gain or lose
  */
-@LowLevel
 public record ClientSettings(
         Duration timeout,
         int maxInFlight,

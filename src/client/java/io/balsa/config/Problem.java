@@ -1,7 +1,6 @@
 package io.balsa.config;
 
 import com.typesafe.config.ConfigOrigin;
-import io.balsa.LowLevel;
 import java.nio.file.Path;
 
 /**
@@ -11,7 +10,6 @@ import java.nio.file.Path;
  * @param line the line in that file, counted from 1; 0 when the problem has no line
  * @param text the key, what is wrong with it, and how to correct it
  */
-@LowLevel
 public record Problem(String file, int line, String text) implements Comparable<Problem> {
 
     /** Creates a problem at the origin of a value. */

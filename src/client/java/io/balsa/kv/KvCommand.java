@@ -1,7 +1,6 @@
 package io.balsa.kv;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 import io.balsa.model.FormatLevel.Rules;
@@ -14,7 +13,6 @@ import java.util.function.Predicate;
  * components of the record in their order, the last one without a length. A list is encoded as its size, then its
  * elements.
  */
-@LowLevel
 public sealed interface KvCommand {
     /** Largest size of a key in bytes. A key has at least one byte. */
     int MAX_KEY_BYTES = 4 * 1024;

@@ -1,14 +1,12 @@
 package io.balsa.kv;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 import java.util.Arrays;
 import java.util.Optional;
 
 /** A query to the key-value machine, which changes nothing. It is encoded like a {@link KvCommand}. */
-@LowLevel
 public sealed interface KvQuery {
 
     /** Reads a value. Answered with the value, or {@code NOT_FOUND}. */

@@ -1,7 +1,6 @@
 package io.balsa.kv;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 import java.nio.ByteBuffer;
@@ -16,7 +15,6 @@ import java.util.zip.CRC32C;
  *
  * @param body depends on the command or query; meaningless unless the status is {@link Status#OK}
  */
-@LowLevel
 public record KvReply(Status status, byte[] body) {
     /** Encoded replies without a body, one for each status. They are shared. */
     private static final byte[][] WITHOUT_BODY = withoutBody();

@@ -1,9 +1,6 @@
 package io.balsa.kv;
 
-import io.balsa.LowLevel;
-
 /** The bytes are not a command, query or reply of this version of the key-value machine. */
-@LowLevel
 public final class MalformedException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.balsa.lock;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 
@@ -16,7 +16,7 @@ import io.balsa.model.ByteWriter;
  * <p>A command is encoded as the version of the format, the kind, and the components of the record in their order. A
  * value, which is always the last one, has no length.
  */
-@LowLevel
+@InternalApi
 public sealed interface LockCommand {
     /** Largest size of a name in bytes of UTF-8. */
     int MAX_NAME_BYTES = 4 * 1024;

@@ -1,9 +1,9 @@
 package io.balsa.lock;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 
 /** The bytes are not a command, query or reply of this version of the lock machine. */
-@LowLevel
+@InternalApi
 public final class LockFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 

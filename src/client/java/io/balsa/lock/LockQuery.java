@@ -1,6 +1,6 @@
 package io.balsa.lock;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 import java.util.Optional;
@@ -9,7 +9,7 @@ import java.util.Optional;
  * A query to the lock machine, which changes nothing. It is encoded like a {@link LockCommand}, and its constructors
  * check names in the same way. The answer to an invalid query is a {@link LockReply} with {@code MALFORMED}.
  */
-@LowLevel
+@InternalApi
 public sealed interface LockQuery {
 
     /**

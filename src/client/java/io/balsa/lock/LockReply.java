@@ -1,7 +1,6 @@
 package io.balsa.lock;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 
@@ -12,7 +11,7 @@ import io.balsa.model.ByteWriter;
  * @param fence the fence of the hold when it is {@link Status#GRANTED}; otherwise 0
  * @param count depends on the status; 0 for those that do not mention it
  */
-@LowLevel
+@InternalApi
 public record LockReply(Status status, long fence, int count) {
 
     /** The result of a command or query. The numbers are used in encoded replies. */
@@ -54,7 +53,6 @@ public record LockReply(Status status, long fence, int count) {
     }
 
     /** The reply to an acquisition of a name whose tag belongs to another shard. Older clients ignore the count. */
-    @InternalApi
     public static final LockReply FOREIGN_TAG = new LockReply(Status.MALFORMED, 0, 1);
 
     static LockReply of(Status status) {

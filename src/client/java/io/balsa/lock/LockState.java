@@ -1,7 +1,6 @@
 package io.balsa.lock;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.lock.LockReply.Status;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
  * @param waitingCount the number of all owners in the queue
  * @param fence the fence of the newest holder; 0 when the name is free
  */
-@LowLevel
+@InternalApi
 public record LockState(
         String name,
         int limit,
@@ -58,7 +57,6 @@ public record LockState(
         }
 
         /** Merges the answers of several shards to one query, up to the first name after which one of them has more. */
-        @InternalApi
         public static Page merge(List<Page> pages, int limit) {
             List<LockState> all = pages.stream()
                     .flatMap(page -> page.states().stream())

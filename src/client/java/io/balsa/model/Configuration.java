@@ -1,7 +1,6 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -28,7 +27,6 @@ import java.util.function.ToLongFunction;
  * @param formatLevel what every member can read; see {@link FormatLevel}
  * @param decisions the quota, the generation and the skipped commands
  */
-@LowLevel
 public record Configuration(
         SortedMap<NodeId, String> members,
         SortedSet<NodeId> voters,
@@ -36,7 +34,7 @@ public record Configuration(
         SortedSet<NodeId> leaving,
         SortedMap<NodeId, Long> storageIds,
         int formatLevel,
-        Decisions decisions) {
+        @InternalApi Decisions decisions) {
 
     /**
      * Replaces the storage id of a voter whose data folder was set back to an older state. No folder has this id, so

@@ -1,9 +1,9 @@
 package io.balsa.model;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 
 /** Thrown when bytes are no valid entries: a length, a checksum, the order or a payload is wrong. */
-@LowLevel
+@InternalApi
 public class CorruptEntryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

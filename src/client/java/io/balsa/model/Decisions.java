@@ -1,7 +1,6 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.TreeMap;
  * @param skipCauses for Balsa's own use
  * @param allotment for Balsa's own use
  */
-@LowLevel
+@InternalApi
 public record Decisions(
         long quotaBytes,
         long generation,
@@ -42,7 +41,6 @@ public record Decisions(
 
     public static final int MAX_SKIPPED = 100;
 
-    @InternalApi
     public Decisions {
         skipped = List.copyOf(skipped);
         List<Long> indexes = skipped;
@@ -54,39 +52,18 @@ public record Decisions(
         versions = Collections.unmodifiableSortedMap(above);
     }
 
-    /** Decisions of a cluster that is one Raft group. */
-    public Decisions(
-            long quotaBytes,
-            long generation,
-            boolean restored,
-            List<Long> skipped,
-            SortedMap<String, Integer> versions,
-            DiskQuota diskQuota) {
+    /** Decisions with version 1 of all state machines, and no state on disk. */
+    public Decisions(long quotaBytes, long generation, boolean restored, List<Long> skipped) {
         this(
                 quotaBytes,
                 generation,
                 restored,
                 skipped,
-                versions,
-                diskQuota,
+                Collections.emptySortedMap(),
+                DiskQuota.NONE,
                 Sharding.NONE,
                 List.of(),
                 Optional.empty());
-    }
-
-    /** Decisions without state on disk. */
-    public Decisions(
-            long quotaBytes,
-            long generation,
-            boolean restored,
-            List<Long> skipped,
-            SortedMap<String, Integer> versions) {
-        this(quotaBytes, generation, restored, skipped, versions, DiskQuota.NONE);
-    }
-
-    /** Decisions with version 1 of all state machines, and no state on disk. */
-    public Decisions(long quotaBytes, long generation, boolean restored, List<Long> skipped) {
-        this(quotaBytes, generation, restored, skipped, Collections.emptySortedMap(), DiskQuota.NONE);
     }
 
     /** Returns the version that the cluster runs of a state machine. */
@@ -131,48 +108,26 @@ public record Decisions(
                 quotaBytes, generation, restored, last, versions, diskQuota, sharding, skipCauses, allotment);
     }
 
-    @InternalApi
-    @Override
-    public Sharding sharding() {
-        return sharding;
-    }
-
     /** The same decisions, with others about shards. These need format level 5. */
-    @InternalApi
     public Decisions with(Sharding next) {
         return new Decisions(
                 quotaBytes, generation, restored, skipped, versions, diskQuota, next, skipCauses, allotment);
     }
 
-    @InternalApi
-    @Override
-    public List<SkipCause> skipCauses() {
-        return skipCauses;
-    }
-
     /** The same decisions, with the cause of one of their skips. It needs format level 6. */
-    @InternalApi
     public Decisions with(SkipCause cause) {
         List<SkipCause> more = new ArrayList<>(skipCauses);
         more.add(cause);
         return new Decisions(quotaBytes, generation, restored, skipped, versions, diskQuota, sharding, more, allotment);
     }
 
-    @InternalApi
-    @Override
-    public Optional<Allotment> allotment() {
-        return allotment;
-    }
-
     /** The same decisions, with another allotment or none. One needs format level 6. */
-    @InternalApi
     public Decisions allotting(Optional<Allotment> next) {
         return new Decisions(
                 quotaBytes, generation, restored, skipped, versions, diskQuota, sharding, skipCauses, next);
     }
 
     /** Returns the sizes from which on the replicas refuse commands. */
-    @InternalApi
     public Allotment limits() {
         return allotment.orElseGet(() -> new Allotment(quotaBytes, diskQuota.bytes()));
     }

@@ -1,7 +1,6 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +18,7 @@ import java.util.zip.CRC32C;
  * <p>The same bytes go to the leader's disk, to every follower and to the followers' disks. An entry is decoded only
  * when it is needed. Parts of a block share its bytes.
  */
-@LowLevel
+@InternalApi
 public final class Entries implements Iterable<LogEntry> {
     public static final Entries EMPTY = new Entries(ByteBuffer.allocate(0), new int[] {0}, 0, 0);
 
@@ -58,7 +57,6 @@ public final class Entries implements Iterable<LogEntry> {
     }
 
     /** Encodes consecutive entries of one term and time, without an object for each. */
-    @InternalApi
     public static Entries from(EntryId first, long time, List<Payload> payloads) {
         return encode(
                 payloads,
@@ -202,7 +200,6 @@ public final class Entries implements Iterable<LogEntry> {
     }
 
     /** Whether an entry after {@code index} is a {@link Payload.Verify}. Decodes no entry. */
-    @InternalApi
     public boolean hasVerifyAfter(long index) {
         return IntStream.range(slot(index) + 1, until).anyMatch(slot -> EntryCodec.isVerifyAt(block, starts[slot]));
     }

@@ -1,7 +1,5 @@
 package io.balsa.model;
 
-import io.balsa.LowLevel;
-
 /**
  * The position of an entry in the log and the term of the leader that created it (§5.3).
  *
@@ -10,7 +8,6 @@ import io.balsa.LowLevel;
  * @param index 1 for the first entry of a log; 0 only in {@link #NONE}
  * @param term 1 for the first elected leader; 0 only in {@link #NONE}
  */
-@LowLevel
 public record EntryId(long index, long term) {
     /** The position before the first entry. */
     public static final EntryId NONE = new EntryId(0, 0);

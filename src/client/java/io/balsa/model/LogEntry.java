@@ -1,7 +1,6 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.util.Optional;
 
 /**
@@ -11,8 +10,7 @@ import java.util.Optional;
  * @param time log time in milliseconds; never decreases along the log, and does not advance while there is no leader
  * @param payload the content
  */
-@LowLevel
-public record LogEntry(EntryId id, long time, Payload payload) {
+public record LogEntry(EntryId id, long time, @InternalApi Payload payload) {
     /** Returns the position in the log, from 1 on. */
     public long index() {
         return id.index();

@@ -1,14 +1,11 @@
 package io.balsa.model;
 
-import io.balsa.LowLevel;
-
 /**
  * The name of one server, unique within its cluster: 1 to 64 letters, digits, dots, dashes or underscores.
  *
  * <p>Collections of nodes are always iterated in the order of their names, so that a simulated run can be repeated
  * exactly.
  */
-@LowLevel
 public record NodeId(String name) implements Comparable<NodeId> {
     private static final int MAX_LENGTH = 64;
 

@@ -1,11 +1,10 @@
 package io.balsa.model;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.util.Optional;
 
 /** The content of an entry. Each kind has a number that is part of the format on the wire and on disk. */
-@LowLevel
+@InternalApi
 public sealed interface Payload {
 
     /**
@@ -15,18 +14,10 @@ public sealed interface Payload {
      * @param date for Balsa's own use
      */
     record NoOp(Optional<DateStamp> date) implements Payload {
-        @InternalApi
-        public NoOp {}
 
         /** An entry without a date. */
         public NoOp() {
             this(Optional.empty());
-        }
-
-        @InternalApi
-        @Override
-        public Optional<DateStamp> date() {
-            return date;
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.balsa.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.balsa.LowLevel;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.Sender;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param position only for the client inside a node: the newest entry that its node knows as committed. A server of
  *     another history answers as one of another cluster does. Versions below format level 5 ignore it
  */
-@LowLevel
 public record Target(
         String cluster,
         String group,

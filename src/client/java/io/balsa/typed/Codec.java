@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import io.balsa.LowLevel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,7 +9,6 @@ import java.io.OutputStream;
  *
  * @param <T> the type of the values
  */
-@LowLevel
 public interface Codec<T> {
 
     /**

@@ -1,12 +1,10 @@
 package io.balsa.typed;
 
 import com.fasterxml.jackson.databind.Module;
-import io.balsa.LowLevel;
 import java.lang.reflect.Type;
 import java.util.List;
 
 /** Gives the {@link Codec} of each type. A machine and its clients must use the same kind. */
-@LowLevel
 public interface Codecs {
 
     /** What the values are for, which decides how strictly they are read. */

@@ -31,10 +31,10 @@ public record Event<E>(
         long time,
         int version,
         E value,
-        long dateMillis,
-        long source,
+        @InternalApi long dateMillis,
+        @InternalApi long source,
         int shard,
-        Bookmarks before) {
+        @InternalApi Bookmarks before) {
     @InternalApi
     public Event {}
 
@@ -71,24 +71,6 @@ public record Event<E>(
     @InternalApi
     public Event<E> in(int ownShard, Bookmarks others) {
         return new Event<>(position, index, time, version, value, dateMillis, source, ownShard, others);
-    }
-
-    @InternalApi
-    @Override
-    public Bookmarks before() {
-        return before;
-    }
-
-    @InternalApi
-    @Override
-    public long dateMillis() {
-        return dateMillis;
-    }
-
-    @InternalApi
-    @Override
-    public long source() {
-        return source;
     }
 
     /** Ignores the date and the source, so that an event equals one that a test has created without them. */

@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.TreeMap;
  * @param bytes about how much they count towards the quota
  * @param readers sorted by name
  */
-@LowLevel
 public record Readers(long newest, long kept, long bytes, List<Reader> readers) {
     /**
      * One reader.

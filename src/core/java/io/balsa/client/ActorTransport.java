@@ -63,7 +63,7 @@ public class ActorTransport implements Transport {
 
     @Override
     public void subscribe(Subscriber subscriber) {
-        tell(new RaftClient.SubscribeAsync(subscriber));
+        tell(new RaftClient.Subscribe(subscriber));
     }
 
     @Override

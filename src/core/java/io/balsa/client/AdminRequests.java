@@ -34,14 +34,6 @@ final class AdminRequests implements RequestDispatcher.Context {
     /** A client whose requests are all answered needs no status. It asks this often to learn of new members. */
     private static final long MEMBERS_INTERVAL = Duration.ofSeconds(5).toNanos();
 
-    /** The messages of the questions that are {@link AdminQuestion#isRepeatable repeatable}. */
-    private static final Set<Class<? extends AdminRequest>> REPEATABLE = Set.of(
-            GetStatus.class,
-            AdminRequest.GetCondition.class,
-            AdminRequest.GetLog.class,
-            AdminRequest.ListSnapshots.class,
-            AdminRequest.GetBackup.class);
-
     private final Endpoints<ActorEndpoint> endpoints;
     private final Dialer dialer;
     private final LongSupplier nanos;
@@ -97,46 +89,11 @@ final class AdminRequests implements RequestDispatcher.Context {
         return new GetStatus(target(), number, inbound.small());
     }
 
-    static RaftClient.Ask asQuestion(RaftClient.AskStatus ask) {
-        return expecting(AdminReply.Status.class, ask.endpoint(), AdminQuestion.Plain.STATUS, ask.answer());
-    }
-
-    static RaftClient.Ask asQuestion(RaftClient.AskLog ask) {
-        AdminQuestion question = new AdminQuestion.Log(ask.from(), ask.to());
-        return expecting(AdminReply.LogPage.class, ask.endpoint(), question, ask.answer());
-    }
-
-    static RaftClient.Ask asQuestion(RaftClient.AskTransfer ask) {
-        AdminQuestion question = new AdminQuestion.Transfer(ask.to());
-        return expecting(AdminReply.Transferred.class, ask.endpoint(), question, ask.answer());
-    }
-
-    private static <T extends AdminReply> RaftClient.Ask expecting(
-            Class<T> kind, String address, AdminQuestion question, Consumer<? super Outcome<T>> answer) {
-        String node = PeerAddress.expand(address);
-        return new RaftClient.Ask(node, question, Optional.empty(), ConnectionNodeAdmin.expecting(kind, node, answer));
-    }
-
     void ask(String address, AdminQuestion question, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
         ActorRef<AdminReply> replyTo = question.hasLargeAnswer() ? inbound.bulk() : inbound.small();
         LongFunction<AdminRequest> message = request -> AdminRequest.of(question, target(), request, replyTo);
-        send(address, message, question.isRepeatable(), deadline, answer);
-    }
-
-    /** Sends a message that a program creates itself. */
-    void ask(RaftClient.AskServer ask, long deadline, Consumer<? super Outcome<AdminReply>> answer) {
-        LongFunction<AdminRequest> message = request -> ask.question().of(target(), request, inbound.small());
-        send(ask.endpoint(), message, REPEATABLE.contains(message.apply(0).getClass()), deadline, answer);
-    }
-
-    private void send(
-            String address,
-            LongFunction<AdminRequest> message,
-            boolean repeatable,
-            long deadline,
-            Consumer<? super Outcome<AdminReply>> answer) {
         ActorEndpoint endpoint = endpoints.at(PeerAddress.expand(address));
-        if (repeatable) {
+        if (question.isRepeatable()) {
             pendingAdminRequests.ask(
                     new Inquiry(endpoint, deadline, message, reply -> answer.accept(outcome(endpoint, reply))),
                     nanos());

@@ -2,18 +2,12 @@ package io.balsa.client;
 
 import io.balsa.client.RaftClient.AdminReplied;
 import io.balsa.client.RaftClient.Ask;
-import io.balsa.client.RaftClient.AskLog;
-import io.balsa.client.RaftClient.AskServer;
-import io.balsa.client.RaftClient.AskStatus;
-import io.balsa.client.RaftClient.AskTransfer;
 import io.balsa.client.RaftClient.Await;
-import io.balsa.client.RaftClient.CloseSession;
 import io.balsa.client.RaftClient.Command;
 import io.balsa.client.RaftClient.LearnMembers;
 import io.balsa.client.RaftClient.Leave;
 import io.balsa.client.RaftClient.ListServers;
 import io.balsa.client.RaftClient.OfSubscription;
-import io.balsa.client.RaftClient.OpenSession;
 import io.balsa.client.RaftClient.Query;
 import io.balsa.client.RaftClient.Relay;
 import io.balsa.client.RaftClient.ReleaseSession;
@@ -21,9 +15,7 @@ import io.balsa.client.RaftClient.Replied;
 import io.balsa.client.RaftClient.Setup;
 import io.balsa.client.RaftClient.Signal;
 import io.balsa.client.RaftClient.Submit;
-import io.balsa.client.RaftClient.SubmitAs;
 import io.balsa.client.RaftClient.Subscribe;
-import io.balsa.client.RaftClient.SubscribeAsync;
 import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RequestDispatcher;
@@ -38,7 +30,6 @@ import io.balsa.protocol.reply.ClientReply;
 import io.balsa.threads.QueuedLogger;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -106,14 +97,10 @@ final class ClientActor {
                 .onMessage(Replied.class, this::onReplied)
                 .onMessageEquals(Signal.TICK, this::onTick)
                 .onMessage(Submit.class, this::onSubmit)
-                .onMessage(SubmitAs.class, this::onSubmitAs)
                 .onMessage(Query.class, this::onQuery)
-                .onMessage(OpenSession.class, open -> send(SingleRequest.openSession(), open.answer()))
                 .onMessage(RaftClient.Send.class, request -> onSingleRequest((RaftClient.Send<?>) request))
                 .onMessage(Relay.class, this::onRelay)
                 .onMessage(Await.class, this::onAwait)
-                .onMessage(
-                        CloseSession.class, close -> send(SingleRequest.closeSession(close.session()), close.answer()))
                 .onMessage(Leave.class, this::onLeave)
                 .onMessage(ReleaseSession.class, request -> closeSessionWhenIdle(request.answer()));
         return otherRules(requests).build();
@@ -121,14 +108,9 @@ final class ClientActor {
 
     /** Adds the rules for all that is neither a command, a query nor a session. */
     private ReceiveBuilder<Command> otherRules(ReceiveBuilder<Command> table) {
-        return table.onMessage(AskStatus.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
-                .onMessage(AskLog.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
-                .onMessage(AskTransfer.class, ask -> onAsk(AdminRequests.asQuestion(ask)))
-                .onMessage(Ask.class, this::onAsk)
-                .onMessage(AskServer.class, this::onAskServer)
+        return table.onMessage(Ask.class, this::onAsk)
                 .onMessage(AdminReplied.class, this::onAdminReplied)
-                .onMessage(Subscribe.class, this::onSubscribe)
-                .onMessage(SubscribeAsync.class, request -> subscribe(request.subscriber()))
+                .onMessage(Subscribe.class, request -> subscribe(request.subscriber()))
                 .onMessage(ListServers.class, this::onListServers)
                 .onMessage(LearnMembers.class, this::onLearnMembers)
                 .onMessage(OfSubscription.class, this::onSubscriptionEvent)
@@ -153,10 +135,6 @@ final class ClientActor {
         return Behaviors.same();
     }
 
-    private Behavior<Command> onSubmitAs(SubmitAs submit) {
-        return send(SingleRequest.submit(submit.session(), submit.sequence(), submit.command()), submit.answer());
-    }
-
     private Behavior<Command> onAwait(Await request) {
         requestQueue
                 .waitingQuery(request.query(), request.consistency(), request.atMost(), guarded(request.answer()))
@@ -170,11 +148,7 @@ final class ClientActor {
     }
 
     private <T> Behavior<Command> onSingleRequest(RaftClient.Send<T> request) {
-        return send(request.spec(), request.answer());
-    }
-
-    private <T> Behavior<Command> send(SingleRequest.RequestSpec<T> spec, Consumer<? super Outcome<T>> answer) {
-        requestQueue.singleRequest(spec, guarded(answer)).ifPresent(dispatcher::accept);
+        requestQueue.singleRequest(request.spec(), guarded(request.answer())).ifPresent(dispatcher::accept);
         return sendSoon();
     }
 
@@ -233,24 +207,10 @@ final class ClientActor {
         return sendPending();
     }
 
-    private Behavior<Command> onAskServer(AskServer ask) {
-        adminRequests.ask(ask, requestQueue.deadline(), guarded(ask.answer()));
-        return sendPending();
-    }
-
     private Behavior<Command> onAdminReplied(AdminReplied replied) {
         adminRequests.onReply(replied.reply());
         subscriptions.subscribe();
         return sendPending();
-    }
-
-    private Behavior<Command> onSubscribe(Subscribe request) {
-        return subscribe(BlockingSubscriber.of(
-                request.from(),
-                request.subscriber(),
-                new CompletableFuture<>(),
-                request.ended(),
-                requestQueue.environment()));
     }
 
     private Behavior<Command> subscribe(Subscriber wish) {

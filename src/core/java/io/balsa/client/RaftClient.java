@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import io.balsa.Applied;
 import io.balsa.Consistency;
-import io.balsa.LowLevel;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.delivery.Outcome;
@@ -13,7 +12,6 @@ import io.balsa.client.link.RemoteDialer;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -41,7 +38,6 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * block; an actor can pass {@code replyTo::tell}. Commands of one client are applied in the order in which it received
  * them, unless a message is lost or a server fails.
  */
-@LowLevel
 public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     /** The name to spawn the client with. */
     public static final String NAME = "client";
@@ -56,10 +52,6 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
 
     /** Applies a command exactly once. */
     public record Submit(byte[] command, Consumer<? super Outcome<Applied>> answer) implements Command {}
-
-    /** Applies a command at most once for this session and sequence, even if other clients send the same pair. */
-    public record SubmitAs(long session, long sequence, byte[] command, Consumer<? super Outcome<Applied>> answer)
-            implements Command {}
 
     /**
      * Queries the state machine, and lets the leader wait for a change before it answers. The index of the answer is
@@ -79,12 +71,6 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
         }
     }
 
-    /** Opens a session for {@link SubmitAs}. */
-    public record OpenSession(Consumer<? super Outcome<Long>> answer) implements Command {}
-
-    /** Closes a session. */
-    public record CloseSession(long session, Consumer<? super Outcome<Long>> answer) implements Command {}
-
     /**
      * Closes the client's own session, if it has one, so that the cluster does not have to keep it. The client takes no
      * more calls from its request queue, and first waits until all earlier ones are answered.
@@ -94,41 +80,6 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
     /** Closes the client's own session like {@link Leave}, but the client goes on taking calls. */
     record ReleaseSession(Consumer<? super Outcome<Long>> answer) implements Command {}
 
-    /** Requests the status of one server. */
-    public record AskStatus(String endpoint, Consumer<? super Outcome<AdminReply.Status>> answer) implements Command {}
-
-    /** Requests a page of one server's log. */
-    public record AskLog(String endpoint, long from, long to, Consumer<? super Outcome<AdminReply.LogPage>> answer)
-            implements Command {}
-
-    /** Asks the leader to transfer leadership to the named server, or to any server if none is named. */
-    public record AskTransfer(
-            String endpoint, Optional<String> to, Consumer<? super Outcome<AdminReply.Transferred>> answer)
-            implements Command {}
-
-    /** Sends another admin request to one server. */
-    public record AskServer(String endpoint, Question question, Consumer<? super Outcome<AdminReply>> answer)
-            implements Command {
-
-        /**
-         * Creates the message. The client may call this several times. It repeats a message that only reads, and sends
-         * any other once.
-         */
-        @FunctionalInterface
-        public interface Question {
-            AdminRequest of(Target target, long request, ActorRef<AdminReply> replyTo);
-        }
-    }
-
-    /**
-     * Subscribes to committed entries.
-     *
-     * @param subscriber called on another thread, one delivery at a time; may block
-     * @param ended called when there will be no more entries
-     */
-    public record Subscribe(long from, Consumer<Delivered> subscriber, Consumer<? super Outcome<Void>> ended)
-            implements Command {}
-
     /** Asks the server at an address. Without a timeout, that of the client applies. */
     record Ask(
             String address,
@@ -137,7 +88,7 @@ public final class RaftClient extends AbstractBehavior<RaftClient.Command> {
             Consumer<? super Outcome<AdminReply>> answer)
             implements Command {}
 
-    record SubscribeAsync(Subscriber subscriber) implements Command {}
+    record Subscribe(Subscriber subscriber) implements Command {}
 
     record Relay(RelayedRequest request) implements Command {}
 

@@ -51,8 +51,8 @@ final class ConfigFiles {
     static Config withDefaults(Config config) {
         ClassPath.requireModules();
         try {
-            return checkSections(RenamedSettings.KNOWN.replace(
-                    config.withFallback(ClassPath.unresolvedDefaults()).resolve()));
+            return checkSections(
+                    config.withFallback(ClassPath.unresolvedDefaults()).resolve());
         } catch (ConfigException unresolved) {
             throw bad(unresolved, "configuration");
         }
@@ -103,14 +103,12 @@ final class ConfigFiles {
     }
 
     private static Config overrides(Map<String, String> environment) {
-        return RenamedSettings.KNOWN.replace(
-                environmentLayer(environment).withFallback(ConfigFactory.defaultOverrides()));
+        return environmentLayer(environment).withFallback(ConfigFactory.defaultOverrides());
     }
 
     private static Config environmentLayer(Map<String, String> environment) {
         List<String> keys = new ArrayList<>();
-        for (String key : RenamedSettings.KNOWN.with(
-                UnknownKeys.names(ClassPath.unresolvedDefaults().getObject("raft")))) {
+        for (String key : UnknownKeys.names(ClassPath.unresolvedDefaults().getObject("raft"))) {
             String name = ConfigReader.variable(key);
             String value = environment.get(name);
             if (value != null && ServiceLinks.isOne(name, value)) {

@@ -1,7 +1,6 @@
 package io.balsa.config;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.HostName;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import java.util.regex.Pattern;
  * @param embedded {@code raft.http.embedded}: whether a node inside another program serves HTTP too
  * @param peers {@code raft.http.peers}: the HTTP addresses of members, by name, as {@code HOST:PORT}
  */
-@LowLevel
+@InternalApi
 public record HttpSettings(
         boolean enabled,
         String host,
@@ -55,7 +54,6 @@ public record HttpSettings(
      * @param bodyTimeout {@code raft.http.body-timeout}: how long a body may take to arrive
      * @param idleTimeout {@code raft.http.idle-timeout}: when an idle connection is closed
      */
-    @InternalApi
     public record Limits(
             int bodyBytes,
             int headerBytes,
@@ -76,7 +74,6 @@ public record HttpSettings(
      * @param readers {@code raft.http.protect-reads}: whether reads need authentication too
      * @param mutualTls whether the nodes' port authenticates its clients
      */
-    @InternalApi
     public record Access(boolean tls, Optional<Path> tokens, Duration reload, boolean readers, boolean mutualTls) {
         /** Returns whether clients must authenticate. HTTP is no way around the protection of the nodes' port. */
         public boolean asks() {

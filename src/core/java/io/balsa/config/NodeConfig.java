@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.PeerAddress;
 import io.balsa.platform.lookup.ThisHost;
 import java.nio.file.Files;
@@ -25,11 +24,10 @@ import java.util.function.Supplier;
  * @param actorSystemConfig the whole configuration, for {@code ActorSystem.create}: with everything that a node needs
  *     from Pekko, with TLS if it is on, and with host and port of the node's own peer address
  */
-@LowLevel
 public record NodeConfig(
         Settings settings,
         ClientSettings client,
-        HttpSettings http,
+        @InternalApi HttpSettings http,
         boolean warmup,
         String systemName,
         Config actorSystemConfig) {
@@ -192,16 +190,6 @@ public record NodeConfig(
         int beside = HttpSettings.beside(self.port());
         Config complete = actorSystem.withValue(HTTP_PORT, ConfigValueFactory.fromAnyRef(beside, "raft.peers"));
         return new NodeConfig(settings, client, http.at(beside), warmup, self.system(), complete);
-    }
-
-    /**
-     * Returns {@code raft.warmup}.
-     *
-     * @deprecated use {@link #warmup}
-     */
-    @Deprecated
-    public boolean rehearsal() {
-        return warmup;
     }
 
     /**

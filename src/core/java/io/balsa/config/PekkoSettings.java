@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.config.file.UnexpandedPath;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
@@ -29,7 +28,7 @@ import java.util.Optional;
  * <p>Pekko's defaults are in a {@code reference.conf}, like Balsa's, and the class path decides which of two such files
  * has priority. So this class puts Balsa's values above Pekko's defaults, and below everything that the user has set.
  */
-@LowLevel
+@InternalApi
 public final class PekkoSettings {
     private static final String TICK = "pekko.scheduler.tick-duration";
     private static final int TICKS_IN_A_HEARTBEAT = 20;
@@ -64,7 +63,6 @@ public final class PekkoSettings {
      * Overrides for an actor system that does not belong to the application's Pekko Cluster and must not end the
      * process. It has only the extensions of {@code balsa-pekko.conf}.
      */
-    @InternalApi
     public static final Config OUTSIDE_CLUSTER = ConfigFactory.parseMap(Map.ofEntries(
             Map.entry(PROVIDER, "remote"),
             Map.entry(
@@ -131,7 +129,6 @@ public final class PekkoSettings {
      *
      * @param complete {@link #complete}
      */
-    @InternalApi
     public static Config alone(Config complete) {
         Config alone = ActorSystemCheck.isCluster(complete) ? OUTSIDE_CLUSTER.withFallback(complete) : complete;
         if (complete.getValue(UNTRUSTED).origin().description().equals(PROVIDER)) {
@@ -148,7 +145,6 @@ public final class PekkoSettings {
     }
 
     /** Returns false also for a value that is no switch. */
-    @InternalApi
     public static boolean isSwitchedOn(Config config, String key) {
         try {
             return config.getBoolean(key);
@@ -181,7 +177,6 @@ public final class PekkoSettings {
      * @param self the node that the certificate must name; empty for a client
      * @throws BadConfigException when they cannot be used
      */
-    @InternalApi
     public static void requireKeys(Config config, Optional<NodeId> self) {
         TlsFiles tls = TlsSettings.of(config).files();
         ConfigReader configReader = ConfigFiles.reader(config, "configuration");
@@ -235,7 +230,6 @@ public final class PekkoSettings {
     }
 
     /** Returns whether nodes and clients use TLS between each other. */
-    @InternalApi
     public static boolean isTls(Config config) {
         return TlsSettings.isOn(config);
     }
@@ -245,7 +239,6 @@ public final class PekkoSettings {
      *
      * @param port the port; 0 for any free one
      */
-    @InternalApi
     public static Config at(Config config, String host, int port) {
         return config.withValue(CANONICAL + "hostname", ConfigValueFactory.fromAnyRef(host, "raft.peers"))
                 .withValue(CANONICAL + "port", ConfigValueFactory.fromAnyRef(port, "raft.peers"));

@@ -1,7 +1,6 @@
 package io.balsa.config;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import java.util.Optional;
  * @param dataDir {@code raft.data-dir}/node-id/group
  * @param tls {@code raft.tls.enabled}: whether the actor system's transport must use TLS
  */
-@LowLevel
 public record Settings(
         String clusterId,
         String group,

@@ -85,9 +85,7 @@ final class UnknownKeys {
 
     private static Set<String> variables(ConfigReader configReader) {
         Set<String> variables = new TreeSet<>(Set.of(ENDPOINTS));
-        RenamedSettings.KNOWN
-                .with(names(configReader.known()))
-                .forEach(key -> variables.add(ConfigReader.variable(key)));
+        names(configReader.known()).forEach(key -> variables.add(ConfigReader.variable(key)));
         return variables;
     }
 
@@ -96,8 +94,7 @@ final class UnknownKeys {
      * another library in the JVM may read it.
      */
     private static void warnOfProperty(ConfigReader configReader, String name) {
-        Set<String> known = new TreeSet<>(
-                RenamedSettings.KNOWN.with(names(ClassPath.unresolvedDefaults().getObject("raft"))));
+        Set<String> known = names(ClassPath.unresolvedDefaults().getObject("raft"));
         if (!known.contains(name) && !isInOpenSection(name)) {
             Spelling.closest(name, known)
                     .ifPresent(meant -> configReader.warn(

@@ -1,13 +1,11 @@
 package io.balsa.coordination;
 
-import io.balsa.LowLevel;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.lock.LockMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 
 /** The state machines that {@link Coordination} uses. Every node of the cluster must have them. */
-@LowLevel
 public final class CoordinationMachines {
     /** The name of the machine for locks, semaphores and elections. */
     public static final String LOCKS = Context.LOCKS;

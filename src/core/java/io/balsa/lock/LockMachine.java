@@ -1,7 +1,6 @@
 package io.balsa.lock;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.lock.LockCommand.Acquire;
 import io.balsa.lock.LockCommand.Announce;
 import io.balsa.lock.LockCommand.Release;
@@ -39,7 +38,7 @@ import java.util.stream.Stream;
  * <p>It applies {@link LockCommand}s and answers {@link LockQuery}s. Invalid bytes get a {@link LockReply} with {@code
  * MALFORMED}, and the same one on every server. What a session holds ends with the session; nothing else expires.
  */
-@LowLevel
+@InternalApi
 public final class LockMachine
         implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, HostAware, Sized, Holdings {
     /** The most bytes of a command that is exempt from the quota. Replicas decide by it, so it must not change. */
@@ -65,7 +64,6 @@ public final class LockMachine
     }
 
     @Override
-    @InternalApi
     public List<byte[]> urgentCommandPrefixes() {
         return LockProtocol.urgentPrefixes();
     }
@@ -107,19 +105,16 @@ public final class LockMachine
         }
     }
 
-    @InternalApi
     @Override
     public void formatLevel(int level, long index) {
         sparesReaders = new Rules(level).sparesReaders();
     }
 
-    @InternalApi
     @Override
     public void ownKeys(Optional<OwnKeys> keys) {
         ownKeys = keys;
     }
 
-    @InternalApi
     @Override
     public boolean mayHold(long session, byte[] command) {
         try {
@@ -135,13 +130,11 @@ public final class LockMachine
         }
     }
 
-    @InternalApi
     @Override
     public Set<Long> holders() {
         return table.holders();
     }
 
-    @InternalApi
     @Override
     public Stream<Holding> heldBy(long session) {
         return table.claimsOf(session).map(Claim::holding);

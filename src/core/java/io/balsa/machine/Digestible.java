@@ -1,6 +1,5 @@
 package io.balsa.machine;
 
-import io.balsa.LowLevel;
 import java.util.function.Supplier;
 
 /**
@@ -10,7 +9,6 @@ import java.util.function.Supplier;
  * majority answers no reads and does not lead, until an operator has refilled it. For any other machine they compare
  * the bytes of its snapshot, and a difference only raises an alarm.
  */
-@LowLevel
 public interface Digestible {
 
     /**

@@ -1,7 +1,6 @@
 package io.balsa.machine;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
@@ -31,7 +30,6 @@ import java.util.function.Function;
  * {@link #query(byte[])} directly. So give a node the machine itself, and no wrapper around it. While a node runs the
  * machine, a program must call none of its methods.
  */
-@LowLevel
 public abstract class DiskMachine implements SessionMachine, Watchable, Versioned, Freezable, Stored {
     private Optional<Host> host = Optional.empty();
     private Space space = new Space(BufferedStore.onHeap(), "");

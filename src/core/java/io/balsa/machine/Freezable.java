@@ -1,12 +1,10 @@
 package io.balsa.machine;
 
-import io.balsa.LowLevel;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 
 /** A state machine whose state can be written while it continues to apply commands. */
-@LowLevel
 public interface Freezable {
 
     /**

@@ -1,7 +1,5 @@
 package io.balsa.machine;
 
-import io.balsa.LowLevel;
-
 /**
  * A state machine that depends on log time or on client sessions: a lock that ends with the session of its holder, or a
  * key that expires.
@@ -12,7 +10,6 @@ import io.balsa.LowLevel;
  *
  * <p>The host never calls {@link #apply(long, byte[])} of such a machine.
  */
-@LowLevel
 public interface SessionMachine extends StateMachine {
     /** The {@link #nextExpiry} of a machine in which nothing will expire. */
     long NEVER = Long.MAX_VALUE;

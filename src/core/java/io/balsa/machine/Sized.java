@@ -1,7 +1,5 @@
 package io.balsa.machine;
 
-import io.balsa.LowLevel;
-
 /**
  * A state machine that counts towards {@code raft.quota}. While all such machines together have reached the quota, no
  * replica applies a command that may make one of them grow, and its client gets a {@code RefusedException}. Commands
@@ -10,7 +8,6 @@ import io.balsa.LowLevel;
  * <p>Both methods decide which commands are applied, so they must be as deterministic as {@link StateMachine#apply}:
  * the same on every server, in every version of the machine, and after {@link StateMachine#restore}.
  */
-@LowLevel
 public interface Sized {
 
     /**

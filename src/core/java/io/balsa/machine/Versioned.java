@@ -1,6 +1,5 @@
 package io.balsa.machine;
 
-import io.balsa.LowLevel;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -16,7 +15,6 @@ import java.io.InputStream;
  * <p>While a machine runs a version, it must do exactly what all earlier code did for that version: the same replies,
  * also to commands that only a later version knows, and the same snapshots.
  */
-@LowLevel
 public interface Versioned extends StateMachine {
 
     /** Returns the oldest version that this code supports, from 1 on. A new object runs it, with an empty state. */

@@ -1,6 +1,5 @@
 package io.balsa.machine;
 
-import io.balsa.LowLevel;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -8,7 +7,6 @@ import java.util.function.BooleanSupplier;
  * client that sends a query with a time to wait gets the answer as soon as the state has changed in the way that it
  * waits for, or when the time is over.
  */
-@LowLevel
 public interface Watchable extends StateMachine {
 
     /**

@@ -3,7 +3,6 @@ package io.balsa.protocol;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The requests of operators to one server: about its state, its log and its snapshots, and, if it leads, for another
  * leader or other members.
  */
-@LowLevel
+@InternalApi
 public sealed interface AdminRequest extends RaftMessage {
     Target target();
 
@@ -26,7 +25,6 @@ public sealed interface AdminRequest extends RaftMessage {
     ActorRef<AdminReply> replyTo();
 
     /** Returns the message that asks this question. */
-    @InternalApi
     static AdminRequest of(AdminQuestion question, Target target, long request, ActorRef<AdminReply> replyTo) {
         if (question instanceof AdminQuestion.Log log) {
             return new GetLog(target, request, replyTo, log.from(), log.to());
@@ -104,10 +102,6 @@ public sealed interface AdminRequest extends RaftMessage {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> withDeletedData)
             implements AdminRequest {
         public static final long CANCEL = -1;
-
-        public GetBackup(Target target, long request, ActorRef<AdminReply> replyTo, long backup, long piece) {
-            this(target, request, replyTo, backup, piece, Optional.empty());
-        }
     }
 
     /** Asks the leader to make all members digest their state at one index; answered by {@link AdminReply.Begun}. */
@@ -120,14 +114,12 @@ public sealed interface AdminRequest extends RaftMessage {
     record Skip(Target target, long request, ActorRef<AdminReply> replyTo, long index) implements AdminRequest {}
 
     /** Answered by {@link AdminReply.ShardList}, in any role. Ask only servers whose status names shards. */
-    @InternalApi
     record ListShards(Target target, long request, ActorRef<AdminReply> replyTo) implements AdminRequest {}
 
     /**
      * Asks the leader to plan moves; answered by {@link AdminReply.ShardList}, or refused by {@link
      * AdminReply.Begun}.
      */
-    @InternalApi
     record MoveShards(
             Target target,
             long request,
@@ -146,7 +138,6 @@ public sealed interface AdminRequest extends RaftMessage {
      * Asks the leader to remove a set; answered by an {@link AdminReply.ShardList} of its shards, or refused by {@link
      * AdminReply.Begun}.
      */
-    @InternalApi
     record RemoveShards(
             Target target, long request, ActorRef<AdminReply> replyTo, String set, boolean withData, boolean dryRun)
             implements AdminRequest {}
@@ -157,7 +148,6 @@ public sealed interface AdminRequest extends RaftMessage {
      * files are gone, and with {@code NOT_READY} until then. The index in the answer is 0 unless the request has begun
      * a purge.
      */
-    @InternalApi
     record Purge(Target target, long request, ActorRef<AdminReply> replyTo, long index) implements AdminRequest {}
 
     /** Makes this follower replace its state by the leader's; answered by {@link AdminReply.Begun}. */

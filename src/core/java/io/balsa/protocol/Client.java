@@ -1,6 +1,6 @@
 package io.balsa.protocol;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.ClientReply;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param ref for small answers
  * @param bulk for answers above {@link #SMALL} bytes; its path is listed in {@code large-message-destinations}
  */
-@LowLevel
+@InternalApi
 public record Client(ActorRef<ClientReply> ref, ActorRef<ClientReply> bulk) {
     /** The largest message, in bytes, that may share a connection with heartbeats. */
     public static final int SMALL = Request.SMALL;

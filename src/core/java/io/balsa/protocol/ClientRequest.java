@@ -2,7 +2,7 @@ package io.balsa.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.Consistency;
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 import io.balsa.protocol.reply.ClientReply;
 import java.time.Duration;
 import java.util.Objects;
@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * <p>The {@code timeoutMillis} of a request say how long its sender still waits for the answer, from the moment of
  * sending. They are empty when the sender does not say, as clients of earlier releases do.
  */
-@LowLevel
+@InternalApi
 public sealed interface ClientRequest extends RaftMessage {
     /**
      * The bytes by which a command may exceed {@code raft.max-command-size}. That setting limits the value that users
@@ -60,18 +60,6 @@ public sealed interface ClientRequest extends RaftMessage {
                 long firstSequence,
                 long firstUnacknowledged,
                 byte[][] commands) {
-            this(target, request, client, session, firstSequence, firstUnacknowledged, commands, Optional.empty());
-        }
-
-        public Submit(
-                Target target,
-                long request,
-                Client client,
-                long session,
-                long firstSequence,
-                long firstUnacknowledged,
-                byte[][] commands,
-                Optional<Long> timeoutMillis) {
             this(
                     target,
                     request,
@@ -80,7 +68,7 @@ public sealed interface ClientRequest extends RaftMessage {
                     firstSequence,
                     firstUnacknowledged,
                     commands,
-                    timeoutMillis,
+                    Optional.empty(),
                     Optional.empty());
         }
 
@@ -98,12 +86,9 @@ public sealed interface ClientRequest extends RaftMessage {
     record OpenSession(
             Target target, long request, Client client, Optional<Long> expireAfterMillis, Optional<Long> timeoutMillis)
             implements ClientRequest {
-        public OpenSession(Target target, long request, Client client, Optional<Long> expireAfterMillis) {
-            this(target, request, client, expireAfterMillis, Optional.empty());
-        }
 
         public OpenSession(Target target, long request, Client client) {
-            this(target, request, client, Optional.empty());
+            this(target, request, client, Optional.empty(), Optional.empty());
         }
     }
 
@@ -145,29 +130,6 @@ public sealed interface ClientRequest extends RaftMessage {
                 Consistency consistency,
                 long maxAgeMillis,
                 byte[][] queries) {
-            this(target, request, client, consistency, maxAgeMillis, queries, Optional.empty());
-        }
-
-        public Query(
-                Target target,
-                long request,
-                Client client,
-                Consistency consistency,
-                long maxAgeMillis,
-                byte[][] queries,
-                Optional<Long> waitMillis) {
-            this(target, request, client, consistency, maxAgeMillis, queries, waitMillis, Optional.empty());
-        }
-
-        public Query(
-                Target target,
-                long request,
-                Client client,
-                Consistency consistency,
-                long maxAgeMillis,
-                byte[][] queries,
-                Optional<Long> waitMillis,
-                Optional<Long> timeoutMillis) {
             this(
                     target,
                     request,
@@ -175,8 +137,8 @@ public sealed interface ClientRequest extends RaftMessage {
                     consistency,
                     maxAgeMillis,
                     queries,
-                    waitMillis,
-                    timeoutMillis,
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.of(true));
         }
 

@@ -1,6 +1,6 @@
 package io.balsa.protocol;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * subscriber after the timeout. Add a path on the servers with {@code pekko.remote.artery.large-message-destinations +=
  * "/user/audit"}.
  */
-@LowLevel
+@InternalApi
 public final class Subscription {
     private Subscription() {}
 
@@ -36,9 +36,6 @@ public final class Subscription {
      * @param generation of the log that this server has applied; missing in messages of older versions, where it is 0
      */
     public record Deliver(byte[] block, long commitIndex, ActorRef<Processed> feed, Optional<Long> generation) {
-        public Deliver(byte[] block, long commitIndex, ActorRef<Processed> feed) {
-            this(block, commitIndex, feed, Optional.empty());
-        }
 
         public Entries entries() {
             return Entries.decode(block);

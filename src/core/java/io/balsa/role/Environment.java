@@ -1,7 +1,6 @@
 package io.balsa.role;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.config.ActorSystemCheck;
 import io.balsa.config.Settings;
 import io.balsa.guard.MachineRecord;
@@ -46,7 +45,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param wallMillis the wall clock in ms since 1970, for the date and for the generation after a restore
  * @param engines opens the engine for state on disk
  */
-@LowLevel
 public record Environment(
         Settings settings,
         Disk disk,
@@ -54,7 +52,7 @@ public record Environment(
         LongSupplier nanos,
         RandomGenerator random,
         StateMachine machine,
-        NodeView view,
+        @InternalApi NodeView view,
         Observer observer,
         Trace trace,
         LongSupplier wallMillis,

@@ -1,7 +1,6 @@
 package io.balsa.role;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.measure.Measures;
 import io.balsa.model.NodeId;
@@ -15,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * What one server is doing, for any thread to read at any time. Two values that are read one after the other may be of
  * different moments.
  */
-@LowLevel
+@InternalApi
 public final class NodeView {
     private final AppliedIndex applied = new AppliedIndex();
     private final Measures measures = new Measures();
@@ -54,13 +53,11 @@ public final class NodeView {
     }
 
     /** Sets or clears the {@link #refusal}. It is for Balsa's own admission check, not for programs. */
-    @InternalApi
     public void setRefusal(Optional<String> reason) {
         refusal = reason;
     }
 
     /** Sets the alarms about certificates and tokens. It is for Balsa's own check of those files, not for programs. */
-    @InternalApi
     public void setCredentialAlarms(List<Alarm> raised) {
         credentialAlarms = raised;
     }
@@ -70,7 +67,6 @@ public final class NodeView {
     }
 
     /** The cluster and the history of this server; not {@link Target#known} until it has read its data folder. */
-    @InternalApi
     public Target target() {
         return target;
     }
@@ -86,7 +82,6 @@ public final class NodeView {
     }
 
     /** Returns false while a state machine keeps the date, and has not reached this one, in ms since 1970. */
-    @InternalApi
     public boolean hasAppliedDate(long date) {
         return applied.date() >= date;
     }
@@ -97,7 +92,6 @@ public final class NodeView {
     }
 
     /** Returns how many messages the server has handled. The number grows as long as the server does not hang. */
-    @InternalApi
     public long handledMessages() {
         return handled.get();
     }

@@ -1,7 +1,6 @@
 package io.balsa.role;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.config.Settings;
 import io.balsa.journal.FolderWatch;
 import io.balsa.journal.Journal;
@@ -47,7 +46,6 @@ import org.slf4j.Logger;
  * {@code raft.node-dispatcher}. The actor fails when its disk fails, is damaged or belongs to another server, and when
  * an invariant is violated. The parent must watch it and end the process.
  */
-@LowLevel
 public final class RaftNode {
     /** The name under which peers and clients look for the actor. */
     public static final String NAME = "raft";

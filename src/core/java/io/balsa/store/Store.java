@@ -1,14 +1,11 @@
 package io.balsa.store;
 
-import io.balsa.LowLevel;
-
 /**
  * The keys and values of one state machine, for a command. The command reads its own writes. No query and no snapshot
  * sees only some of them, however many there are.
  *
  * <p>A stream has the entries of the moment at which it was created, so a command may write while it reads one.
  */
-@LowLevel
 public interface Store extends StoreView {
 
     /** Stores a value, and replaces an existing one. Both arrays may be empty, and are copied. */

@@ -1,6 +1,5 @@
 package io.balsa.store;
 
-import io.balsa.LowLevel;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import java.util.stream.Stream;
  * <p>Any method may throw an unchecked exception when the disk has failed. Let it pass: the node deals with it, and no
  * reply of that call reaches a client.
  */
-@LowLevel
 public interface StoreView {
 
     /** A key and its value. Entries with the same bytes are equal. */

@@ -1,6 +1,5 @@
 package io.balsa.trace;
 
-import io.balsa.LowLevel;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
@@ -15,7 +14,6 @@ import java.util.Optional;
  * others only when something in the cluster changes. A server never waits for subscribers. A trace records much more,
  * in the internal {@code EventDetails}, which may change between versions.
  */
-@LowLevel
 public sealed interface RaftEvent {
     /** Returns the server that published the event. */
     NodeId node();

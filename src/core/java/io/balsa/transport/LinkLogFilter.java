@@ -1,6 +1,5 @@
 package io.balsa.transport;
 
-import io.balsa.LowLevel;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.event.LoggingFilter;
@@ -12,7 +11,6 @@ import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
  * logger at level DEBUG. Warnings of the application's own streams are removed too, because they cannot be told from
  * Artery's. Actor systems that Balsa starts have no such streams.
  */
-@LowLevel
 public final class LinkLogFilter implements LoggingFilter {
     private static final String ASSOCIATION = "org.apache.pekko.remote.artery.Association";
     private static final String STREAMS = "org.apache.pekko.stream.Materializer";

@@ -1,6 +1,5 @@
 package io.balsa.transport;
 
-import io.balsa.LowLevel;
 import io.balsa.threads.LogLine;
 import io.balsa.threads.LogQueue;
 import io.balsa.threads.LogText;
@@ -20,7 +19,6 @@ import scala.runtime.BoxedUnit;
  * <p>The messages pass the {@link LogQueue}. If this actor waited for an appender, its mailbox would grow without a
  * limit, and its actor system could neither start nor end.
  */
-@LowLevel
 public final class SystemLogger extends Slf4jLogger {
     private static final String ADVICE_SOURCE = "org.apache.pekko.remote.RemoteActorRefProvider";
 

@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import io.balsa.LowLevel;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
@@ -21,7 +20,6 @@ import java.util.function.Function;
  * <p>A handler must be deterministic, must change nothing but the store, and must not throw: an exception in the
  * handler of a command or timer stops every node. To turn a command down, reply so before writing anything.
  */
-@LowLevel
 public final class DiskHandlers {
     private final HandlerTables<StoreView> tables;
     private final Optional<Predecessor> predecessor;

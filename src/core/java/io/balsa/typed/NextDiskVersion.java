@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import io.balsa.LowLevel;
 import io.balsa.store.Store;
 import java.util.Objects;
 
@@ -9,7 +8,6 @@ import java.util.Objects;
  * tables. Declare one again to use it in a new handler, with the same types, because the inherited handlers use it too.
  * To change those types, see {@link DiskHandlers#after}.
  */
-@LowLevel
 public abstract class NextDiskVersion extends TypedDiskMachine {
     private final TypedDiskMachine previous;
 

@@ -2,7 +2,6 @@ package io.balsa.typed;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.balsa.LowLevel;
 import io.balsa.store.KeyRange;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
@@ -31,7 +30,6 @@ import java.util.stream.Stream;
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-@LowLevel
 public final class Table<K, V> {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,63}");
     private static final int LONGEST_SHOWN_KEY = 200;

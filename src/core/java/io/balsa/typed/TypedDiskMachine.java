@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.machine.DateUse;
 import io.balsa.machine.DiskMachine;
 import io.balsa.machine.Encoding;
@@ -48,7 +47,6 @@ import java.util.stream.Stream;
  * <p>A unit test needs no node and no RocksDB: it calls {@link #applyInTest(Command)} and {@link #queryInTest} of a new
  * object.
  */
-@LowLevel
 public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     /**
      * The keys of timers, stashed commands and events. No table has this name. Stores keep it, so it must not change.

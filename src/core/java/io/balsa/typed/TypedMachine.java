@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.DateUse;
 import io.balsa.machine.Encoding;
@@ -113,14 +112,12 @@ public abstract class TypedMachine<S>
     }
 
     /** Returns the bytes of a command, as a client sends them. */
-    @LowLevel
     @Override
     public final byte[] encode(Command<?> command) {
         return requests().formatOf(command).encode(command);
     }
 
     /** Returns the bytes of a query, as a client sends them. */
-    @LowLevel
     @Override
     public final byte[] encode(Query<?> query) {
         return requests().formatOf(query).encode(query);
@@ -130,7 +127,6 @@ public abstract class TypedMachine<S>
      * Decodes a command of the log with the newest version that can read it; empty when none can. The log also contains
      * the commands that were refused.
      */
-    @LowLevel
     @Override
     public final Optional<Command<?>> decode(byte[] command) {
         Handlers<S> handlers = defined().handlers();
@@ -155,7 +151,6 @@ public abstract class TypedMachine<S>
     }
 
     /** Returns the condition of {@link Handlers#readyWhen}. Do not override it: stashed commands and events need it. */
-    @LowLevel
     @Override
     public BooleanSupplier readyFor(byte[] query) {
         Optional<EffectRequest> own = EffectRequest.decode(query);

@@ -7,7 +7,6 @@ import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.ClientExitCode;
 import io.balsa.cli.failure.Failure;
 import io.balsa.cli.offline.LogTools;
-import io.balsa.client.Delivered;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.MalformedException;
@@ -142,9 +141,9 @@ final class LogVerbs {
             }
             CompletableFuture<Void> printFailure = new CompletableFuture<>();
             // A subscription ends only with its connection, so it needs one that is closed when this line ends.
-            CompletionStage<Void> ended = client.ownCluster().subscribe(first, delivered -> {
+            CompletionStage<Void> ended = client.ownCluster().subscribe(first, entries -> {
                 try {
-                    printAll(client, delivered);
+                    printAll(client, entries);
                 } catch (Output.ReaderGone | Output.NotWritten failed) {
                     printFailure.completeExceptionally(failed);
                 }
@@ -160,8 +159,8 @@ final class LogVerbs {
                             .orElse(0);
         }
 
-        private void printAll(ClientMain client, Delivered delivered) {
-            for (LogEntry entry : delivered.entries()) {
+        private void printAll(ClientMain client, List<LogEntry> entries) {
+            for (LogEntry entry : entries) {
                 if (prefix.isEmpty() || changes(entry, bytes(prefix))) {
                     client.print(EntryLine.of(entry, true).toAnswer());
                 }

@@ -26,7 +26,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.Raft;
 import io.balsa.client.delivery.UrgentRequests;
 import io.balsa.lock.LockProtocol;
@@ -253,8 +252,8 @@ final class ArchitectureTest {
             .that()
             .resideInAPackage("io.balsa.model..")
             .should()
-            .onlyDependOnClassesThat(resideInAnyPackage("java..", "io.balsa.model..")
-                    .or(belongToAnyOf(InternalApi.class, LowLevel.class)));
+            .onlyDependOnClassesThat(
+                    resideInAnyPackage("java..", "io.balsa.model..").or(belongToAnyOf(InternalApi.class)));
 
     @ArchTest
     static final ArchRule modelAndStorageNeverSeePekko = noClasses()
@@ -361,7 +360,7 @@ final class ArchitectureTest {
             .that()
             .resideOutsideOfPackages("io.balsa.threads", "io.balsa.spring..", "io.balsa.testkit..", "io.balsa.sim..")
             .and()
-            .haveNameNotMatching(".*\\.(ConfigFiles|RenamedSettings|ConfigWarnings|PekkoVersions.*)")
+            .haveNameNotMatching(".*\\.(ConfigFiles|ConfigWarnings|PekkoVersions.*)")
             .should()
             .callMethodWhere(DescribedPredicate.describe(
                     "gets a logger that waits; use QueuedLogger",

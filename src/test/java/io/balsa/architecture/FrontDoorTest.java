@@ -8,51 +8,42 @@ import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
-import io.balsa.LowLevel;
 import io.balsa.site.SitePages;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
-/** The front door: the public classes that are not low level, not for tests, and no adapters for other libraries. */
+/** The front door: the classes with which the Javadoc begins. The manual lists the other public ones. */
 @AnalyzeClasses(packages = "io.balsa", importOptions = Production.class)
 @Tag("long")
 final class FrontDoorTest {
     private static final Pattern NAME = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]\\w+)`");
 
-    @ArchTest
-    static void theJavadocBeginsWithIt(JavaClasses balsa) throws IOException {
-        String overview = Files.readString(Path.of("src/core/overview.html"));
-
-        assertThat(door(balsa).filter(JavaClass::isTopLevelClass))
-                .as("mark a new public class @LowLevel, or add it to overview.html")
-                .isNotEmpty()
-                .allMatch(type -> overview.contains("{@link " + type.getName() + "}"));
-    }
+    private static final String OVERVIEW = SitePages.read("../../core/overview.html");
 
     @ArchTest
-    static void theManualListsExactlyTheLowLevelClasses(JavaClasses balsa) throws IOException {
+    static void theManualListsExactlyTheOtherPublicClasses(JavaClasses balsa) {
         String page = SitePages.read("low-level.md");
         List<String> listed = NAME.matcher(page.substring(page.indexOf("\n|"), page.indexOf("\n## ")))
                 .results()
                 .map(name -> name.group(1))
                 .toList();
 
-        assertThat(balsa.stream().filter(type -> type.isTopLevelClass() && !type.isAnnotation() && isLowLevel(type)))
+        assertThat(ofBalsaItself(balsa).filter(type -> type.isTopLevelClass() && !isInOverview(type)))
                 .extracting(JavaClass::getSimpleName)
-                .as("the classes marked @LowLevel, and the tables of low-level.md")
+                .as("add a new public class to overview.html, or to the table of low-level.md")
                 .containsExactlyInAnyOrderElementsOf(listed);
     }
 
     /** Internal members count too: a compiler needs the types of all that are public. */
     @ArchTest
     static void noTypeOfPekkoOrScalaIsInItsSignatures(JavaClasses balsa) {
-        assertThat(door(balsa).flatMap(FrontDoorTest::signatureTypes).map(JavaClass::getName))
+        assertThat(ofBalsaItself(balsa)
+                        .filter(FrontDoorTest::isInOverview)
+                        .flatMap(FrontDoorTest::signatureTypes)
+                        .map(JavaClass::getName))
                 .contains("java.util.concurrent.CompletionStage")
                 .noneMatch(name -> name.startsWith("org.apache.pekko.") || name.startsWith("scala."));
     }
@@ -66,15 +57,17 @@ final class FrontDoorTest {
                 .flatMap(types -> types);
     }
 
-    private static Stream<JavaClass> door(JavaClasses balsa) {
+    /** Leaves out the test kit, and the adapters for other libraries. */
+    private static Stream<JavaClass> ofBalsaItself(JavaClasses balsa) {
         String elsewhere = "io\\.balsa\\.(pekko|persistence.*|testkit|coordination\\.shedlock)";
         return balsa.stream()
-                .filter(type -> PublicApiTest.isPublic(type) && !isLowLevel(type))
+                .filter(PublicApiTest::isPublic)
                 .filter(type -> !type.getPackageName().matches(elsewhere));
     }
 
-    private static boolean isLowLevel(JavaClass type) {
-        return type.isAnnotatedWith(LowLevel.class)
-                || type.getEnclosingClass().map(FrontDoorTest::isLowLevel).orElse(false);
+    private static boolean isInOverview(JavaClass type) {
+        return type.getEnclosingClass()
+                .map(FrontDoorTest::isInOverview)
+                .orElseGet(() -> OVERVIEW.contains("{@link " + type.getName() + "}"));
     }
 }

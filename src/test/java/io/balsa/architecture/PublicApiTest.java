@@ -48,8 +48,7 @@ final class PublicApiTest {
                         .filter(method -> isOpen(method.getModifiers()) && !method.isAnnotatedWith(InternalApi.class))
                         .filter(method -> isInternal(method.getRawReturnType().getBaseComponentType()))
                         .map(JavaMethod::getFullName))
-                .as("all but one that is released")
-                .containsExactly("io.balsa.role.NodeView.measures()");
+                .isEmpty();
     }
 
     /** What the module needs, any program may need too. */

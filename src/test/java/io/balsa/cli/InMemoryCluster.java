@@ -5,7 +5,6 @@ import io.balsa.cli.cluster.Cluster;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.Administration;
 import io.balsa.client.Connection;
-import io.balsa.client.Delivered;
 import io.balsa.client.GroupAccess;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.ScriptedMembers;
@@ -456,11 +455,11 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     }
 
     @Override
-    public CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
+    public CompletionStage<Void> subscribe(long from, Consumer<List<LogEntry>> subscriber) {
         if (silent) {
             return new CompletableFuture<>();
         }
-        subscriber.accept(new Delivered(Entries.of(log.subList((int) from - 1, log.size())), log.size()));
+        subscriber.accept(List.copyOf(log.subList((int) from - 1, log.size())));
         return answer(null);
     }
 

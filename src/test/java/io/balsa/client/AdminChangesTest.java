@@ -79,15 +79,6 @@ final class AdminChangesTest {
     }
 
     @Test
-    void theSameHoldsForAMessageThatTheProgramCreates() {
-        client.tell(new RaftClient.AskServer(SERVER, AdminRequest.Refill::new, outcome::complete));
-        passSeconds(6);
-
-        assertThat(changes).hasSize(1);
-        assertThat(outcome.getNow(null)).isInstanceOf(Outcome.Unknown.class);
-    }
-
-    @Test
     void aSlowRefusalIsOfTheOnlyRequestThatWasSent() {
         ask(REMOVAL);
         role = Optional.empty();

@@ -93,10 +93,7 @@ final class EndOfConnectionTest {
     void aShareForgetsASubscriptionThatHasEnded() {
         Connection share = connection.runtime().share();
         int before = share.runtime().timers().running();
-        CompletionStage<Void> subscription = share.subscribe(1, delivered -> {});
-
-        subscribers.get(0).ended().accept(new Outcome.Done<>(null));
-        Waiting.join(subscription);
+        share.subscribe(1).close();
 
         assertThat(share.runtime().timers().running()).isEqualTo(before);
     }
@@ -104,13 +101,13 @@ final class EndOfConnectionTest {
     @Test
     void closingAShareCancelsItsSubscription() {
         Connection share = connection.runtime().share();
-        CompletionStage<Void> subscription = share.subscribe(1, delivered -> {});
+        CompletionStage<?> next = share.subscribe(1).next(Waiting.LIMIT);
         assertThat(subscribers.get(0).cancelled()).isNotDone();
 
         share.close();
 
         assertThat(subscribers.get(0).cancelled()).isDone();
-        assertThat(subscription).isCompleted();
+        assertThat(next).failsWithin(Waiting.LIMIT).withThrowableThat().withCauseInstanceOf(UnavailableException.class);
     }
 
     /** All shares of a connection use the clients of shards that the first of them has opened. */

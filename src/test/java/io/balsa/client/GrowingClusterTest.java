@@ -126,7 +126,7 @@ final class GrowingClusterTest {
         deliver(first, 12);
         Entries afterGap = Entries.of(new LogEntry(new EntryId(5, 1), 0, new Payload.NoOp()));
 
-        first.subscriber().tell(new Subscription.Deliver(afterGap.toByteArray(), 9, feed.getRef()));
+        first.subscriber().tell(new Subscription.Deliver(afterGap.toByteArray(), 9, feed.getRef(), Optional.empty()));
         leader = SECOND;
         pass(ClientSubscriptions.PAUSE);
 
@@ -193,7 +193,7 @@ final class GrowingClusterTest {
     private void deliver(ClientRequest.Subscribe subscription, int seconds) {
         for (int second = 0; second < seconds; second++) {
             pass(Duration.ofSeconds(1));
-            subscription.subscriber().tell(new Subscription.Deliver(new byte[0], 9, feed.getRef()));
+            subscription.subscriber().tell(new Subscription.Deliver(new byte[0], 9, feed.getRef(), Optional.empty()));
             feed.receiveMessage(LIMIT);
             assertThat(main.runtime().servers()).as("the delivery is handled").succeedsWithin(LIMIT);
         }

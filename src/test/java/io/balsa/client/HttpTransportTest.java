@@ -343,7 +343,9 @@ final class HttpTransportTest {
     private Received afterSession() throws Exception {
         Received open = node.next();
         open.request(Request.OpenSession.class);
-        open.line().send(new Frame.Replied(open.id(), false, new ClientReply.SessionOpened(open.id(), SESSION)));
+        open.line()
+                .send(new Frame.Replied(
+                        open.id(), false, new ClientReply.SessionOpened(open.id(), SESSION, Optional.empty())));
         return node.next();
     }
 

@@ -14,6 +14,7 @@ import io.balsa.role.IdleDrivenTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -105,7 +106,7 @@ final class IdleSubscriptionTest {
     private void idleForASecond(Sent... subscriptions) {
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
         for (Sent one : subscriptions) {
-            one.request().subscriber().tell(new Deliver(new byte[0], 9, feed.getRef()));
+            one.request().subscriber().tell(new Deliver(new byte[0], 9, feed.getRef(), Optional.empty()));
             feed.receiveMessage();
         }
         settle();

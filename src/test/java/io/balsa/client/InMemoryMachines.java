@@ -195,7 +195,7 @@ public final class InMemoryMachines {
             onSubmit(submit);
         } else if (message instanceof RaftClient.Await request) {
             onAwait(request);
-        } else if (message instanceof RaftClient.CloseSession close) {
+        } else if (message instanceof ReadableTransport.CloseSession close) {
             endSession(close.session());
             close.answer().accept(new Outcome.Done<>(close.session()));
         } else {
@@ -220,7 +220,7 @@ public final class InMemoryMachines {
             submit.answer().accept(refusal());
         } else if (message instanceof RaftClient.Await request) {
             request.answer().accept(refusal());
-        } else if (message instanceof RaftClient.CloseSession close) {
+        } else if (message instanceof ReadableTransport.CloseSession close) {
             close.answer().accept(refusal());
         }
         refused.release();

@@ -246,7 +246,7 @@ final class KeptSessionTest {
     void closingWaitsUntilTheClusterHasEndedIt() {
         KeptSession session = open(LONG);
         CompletableFuture<Void> closing = CompletableFuture.runAsync(session::close);
-        RaftClient.CloseSession close = client.expectMessageClass(RaftClient.CloseSession.class);
+        ReadableTransport.CloseSession close = client.expectMessageClass(ReadableTransport.CloseSession.class);
         assertThat(close.session()).isEqualTo(SESSION);
         assertThat(session.isAlive()).as("before others can get what it held").isFalse();
         close.answer().accept(new Outcome.Done<>(SESSION));

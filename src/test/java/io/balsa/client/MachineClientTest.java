@@ -44,7 +44,7 @@ final class MachineClientTest {
     void aSessionWithoutItsLifetimeIsRefused() {
         CompletionStage<?> opened = KeptSession.open(connection, Duration.ofSeconds(10));
 
-        answer(new SessionOpened(1, 77));
+        answer(new SessionOpened(1, 77, Optional.empty()));
 
         assertRefused(opened, "upgrade the nodes");
     }

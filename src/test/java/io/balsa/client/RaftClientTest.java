@@ -6,8 +6,10 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.PollInterval;
+import io.balsa.client.delivery.SingleRequest;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.EntryId;
+import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.RaftMessage;
@@ -61,7 +63,7 @@ final class RaftClientTest {
         client.tell(new RaftClient.Submit(new byte[1], outcomes.getRef()::tell));
         lead();
         ClientRequest.OpenSession open = server.expectMessageClass(ClientRequest.OpenSession.class);
-        open.client().answer(new ClientReply.SessionOpened(open.request(), 7));
+        open.client().answer(new ClientReply.SessionOpened(open.request(), 7, Optional.empty()));
         ClientRequest.Submit submit = server.expectMessageClass(ClientRequest.Submit.class);
         Status[] done = {Status.DONE};
         submit.client().answer(new ClientReply.Submitted(submit.request(), done, new long[] {9}, new byte[][] {{1}}));
@@ -83,7 +85,7 @@ final class RaftClientTest {
 
     @Test
     void largeAnswersComeToAnActorOfTheirOwn() {
-        client.tell(new RaftClient.AskLog(SERVER, 1, 9, outcomes.getRef()::tell));
+        client.tell(ask(SERVER, new AdminQuestion.Log(1, 9)));
         AdminRequest.GetLog question = probes.expectMessageClass(AdminRequest.GetLog.class);
         assertThat(question.replyTo().path().name()).isEqualTo("bulk");
         question.replyTo().tell(new AdminReply.LogPage(question.request(), 1, 0, 0, new byte[0]));
@@ -93,7 +95,7 @@ final class RaftClientTest {
 
     @Test
     void aServerOfAnotherClusterIsNamedInTheAnswer() {
-        client.tell(new RaftClient.AskStatus(SERVER, outcomes.getRef()::tell));
+        client.tell(ask(SERVER, AdminQuestion.Plain.STATUS));
         AdminRequest.GetStatus question = probes.expectMessageClass(AdminRequest.GetStatus.class);
         question.replyTo().tell(new AdminReply.Foreign(question.request(), "other", "main"));
 
@@ -105,7 +107,7 @@ final class RaftClientTest {
     @Test
     void aClientThatWasToldNoClusterTakesTheFirstThatAnswers() {
         client = spawn("");
-        client.tell(new RaftClient.OpenSession(outcomes.getRef()::tell));
+        client.tell(new RaftClient.Send<>(SingleRequest.openSession(), outcomes.getRef()::tell));
         AdminRequest.GetStatus question = probes.expectMessageClass(AdminRequest.GetStatus.class);
         assertThat(question.target()).isEqualTo(new Target("", ""));
         question.replyTo().tell(status(question));
@@ -117,12 +119,12 @@ final class RaftClientTest {
     @Test
     void fromThenOnServersOfOtherClustersAreForeign() {
         client = spawn("");
-        client.tell(new RaftClient.AskStatus(SERVER, outcomes.getRef()::tell));
+        client.tell(ask(SERVER, AdminQuestion.Plain.STATUS));
         AdminRequest.GetStatus question = probes.expectMessageClass(AdminRequest.GetStatus.class);
         question.replyTo().tell(status(question));
         outcomes.expectMessageClass(Outcome.Done.class);
 
-        client.tell(new RaftClient.AskStatus("pekko://raft@s2:1/user/raft", outcomes.getRef()::tell));
+        client.tell(ask("pekko://raft@s2:1/user/raft", AdminQuestion.Plain.STATUS));
         AdminRequest.GetStatus other = probes.expectMessageClass(AdminRequest.GetStatus.class);
         assertThat(other.target()).isEqualTo(new Target("test", "main"));
         other.replyTo().tell(status(other, "another"));
@@ -133,13 +135,13 @@ final class RaftClientTest {
     @Test
     void nothingIsSentToAClusterThatIsNotKnownYet() {
         client = spawn("");
-        client.tell(new RaftClient.AskLog(SERVER, 1, 9, outcomes.getRef()::tell));
+        client.tell(ask(SERVER, new AdminQuestion.Log(1, 9)));
         AdminRequest.GetLog page = probes.expectMessageClass(AdminRequest.GetLog.class);
         page.replyTo().tell(new AdminReply.LogPage(page.request(), 1, 0, 0, new byte[0]));
         value(AdminReply.LogPage.class);
 
         client.tell(new RaftClient.Query(new byte[1], Consistency.STALE, outcomes.getRef()::tell));
-        client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
+        client.tell(subscribe(1));
         AdminRequest.GetStatus question = (AdminRequest.GetStatus) inTime(server);
         question.replyTo().tell(status(question));
 
@@ -149,7 +151,7 @@ final class RaftClientTest {
 
     @Test
     void aSubscriptionThatNoServerStartsFailsInTime() {
-        client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
+        client.tell(subscribe(1));
         probes.expectMessageClass(AdminRequest.GetStatus.class);
         passes(SETTINGS.timeout());
 
@@ -159,7 +161,7 @@ final class RaftClientTest {
 
     @Test
     void aSubscriptionWithServersOfAnotherClusterIsRefusedAtOnce() {
-        client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
+        client.tell(subscribe(1));
         AdminRequest.GetStatus question = probes.expectMessageClass(AdminRequest.GetStatus.class);
         question.replyTo().tell(new AdminReply.Foreign(question.request(), "other", "main"));
 
@@ -169,11 +171,11 @@ final class RaftClientTest {
 
     @Test
     void aSubscriptionThatHasBegunGoesOnUntilAllServersAreOfAnotherCluster() {
-        client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
+        client.tell(subscribe(1));
         lead();
         ClientRequest.Subscribe request = server.expectMessageClass(ClientRequest.Subscribe.class);
         TestProbe<Subscription.Processed> confirmations = KIT.createTestProbe();
-        request.subscriber().tell(new Subscription.Deliver(new byte[0], 0, confirmations.getRef()));
+        request.subscriber().tell(new Subscription.Deliver(new byte[0], 0, confirmations.getRef(), Optional.empty()));
         confirmations.receiveMessage();
         passes(SETTINGS.timeout());
         passes(SETTINGS.timeout());
@@ -210,8 +212,8 @@ final class RaftClientTest {
         RequestQueue requestQueue = new RequestQueue(SETTINGS, nanos::get);
         requestQueue.outages().checkRemovalWith(isAwaited -> new CompletableFuture<>());
         client = KIT.spawn(RaftClient.create(setup("test"), requestQueue));
-        client.tell(new RaftClient.Subscribe(1, delivered -> {}, outcomes.getRef()::tell));
-        client.tell(new RaftClient.OpenSession(outcomes.getRef()::tell));
+        client.tell(subscribe(1));
+        client.tell(new RaftClient.Send<>(SingleRequest.openSession(), outcomes.getRef()::tell));
         lead();
         for (RaftMessage message : server.receiveSeveralMessages(2)) {
             ClientRequest request = (ClientRequest) message;
@@ -243,7 +245,7 @@ final class RaftClientTest {
 
     @Test
     void stoppingDistinguishesSentFromUnsentRequests() {
-        client.tell(new RaftClient.CloseSession(3, outcomes.getRef()::tell));
+        client.tell(new RaftClient.Send<>(SingleRequest.closeSession(3), outcomes.getRef()::tell));
         lead();
         server.expectMessageClass(ClientRequest.CloseSession.class);
         client.tell(new RaftClient.Submit(new byte[1], outcomes.getRef()::tell));
@@ -260,7 +262,7 @@ final class RaftClientTest {
         client.tell(new RaftClient.Submit(new byte[1], outcomes.getRef()::tell));
         lead();
         ClientRequest.OpenSession open = server.expectMessageClass(ClientRequest.OpenSession.class);
-        open.client().answer(new ClientReply.SessionOpened(open.request(), 7));
+        open.client().answer(new ClientReply.SessionOpened(open.request(), 7, Optional.empty()));
         ClientRequest.Submit submit = server.expectMessageClass(ClientRequest.Submit.class);
 
         client.tell(new RaftClient.Leave(outcomes.getRef()::tell));
@@ -277,13 +279,13 @@ final class RaftClientTest {
 
     @Test
     void aClientThatFailsEndsAllFutures() {
-        client.tell(new RaftClient.CloseSession(3, outcomes.getRef()::tell));
+        client.tell(new RaftClient.Send<>(SingleRequest.closeSession(3), outcomes.getRef()::tell));
         lead();
         server.expectMessageClass(ClientRequest.CloseSession.class);
         client.tell(new RaftClient.Query(new byte[1], Consistency.LEASE, outcomes.getRef()::tell));
         server.expectMessageClass(ClientRequest.Query.class);
 
-        client.tell(new RaftClient.SubmitAs(1, 1, null, outcomes.getRef()::tell));
+        client.tell(new RaftClient.Send<>(null, outcomes.getRef()::tell));
 
         assertThat(outcomes.receiveSeveralMessages(2))
                 .hasAtLeastOneElementOfType(Outcome.Unknown.class)
@@ -300,23 +302,22 @@ final class RaftClientTest {
 
     @Test
     void aCallbackThatThrowsDoesNotAffectOtherRequests() {
-        client.tell(new RaftClient.CloseSession(3, outcome -> {
+        client.tell(new RaftClient.Send<>(SingleRequest.closeSession(3), outcome -> {
             throw new IllegalStateException("a mistake in a callback");
         }));
-        client.tell(new RaftClient.OpenSession(outcomes.getRef()::tell));
+        client.tell(new RaftClient.Send<>(SingleRequest.openSession(), outcomes.getRef()::tell));
         lead();
         ClientRequest.CloseSession close = server.expectMessageClass(ClientRequest.CloseSession.class);
         ClientRequest.OpenSession open = server.expectMessageClass(ClientRequest.OpenSession.class);
         close.client().answer(new ClientReply.SessionClosed(close.request()));
-        open.client().answer(new ClientReply.SessionOpened(open.request(), 7));
+        open.client().answer(new ClientReply.SessionOpened(open.request(), 7, Optional.empty()));
 
         assertThat(value(Long.class)).isEqualTo(7);
     }
 
     @Test
     void aSubscriptionIsAskedForWithTheServerThatAnswers() {
-        TestProbe<Object> deliveries = KIT.createTestProbe();
-        client.tell(new RaftClient.Subscribe(4, deliveries.getRef()::tell, outcomes.getRef()::tell));
+        client.tell(subscribe(4));
         lead();
         ClientRequest.Subscribe request = server.expectMessageClass(ClientRequest.Subscribe.class);
 
@@ -333,10 +334,22 @@ final class RaftClientTest {
         KIT.spawn(RaftClient.create(setup("test"), requestQueue));
         lead();
         ClientRequest.OpenSession open = server.expectMessageClass(ClientRequest.OpenSession.class);
-        open.client().answer(new ClientReply.SessionOpened(open.request(), 7));
+        open.client().answer(new ClientReply.SessionOpened(open.request(), 7, Optional.empty()));
 
         assertThat(server.expectMessageClass(ClientRequest.Submit.class).commands())
                 .hasNumberOfRows(5);
+    }
+
+    private RaftClient.Ask ask(String address, AdminQuestion question) {
+        return new RaftClient.Ask(address, question, Optional.empty(), outcomes.getRef()::tell);
+    }
+
+    private RaftClient.Subscribe subscribe(long from) {
+        return new RaftClient.Subscribe(new Subscriber(
+                from,
+                _ -> CompletableFuture.completedFuture(null),
+                new CompletableFuture<>(),
+                outcomes.getRef()::tell));
     }
 
     private void lead() {

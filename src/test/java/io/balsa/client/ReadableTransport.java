@@ -11,6 +11,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class ReadableTransport extends ActorTransport {
     private final ActorRef<Object> client;
 
+    record CloseSession(long session, Consumer<? super Outcome<Long>> answer) {}
+
     record OpenKept(Duration expireAfter, Consumer<? super Outcome<SessionOpened>> answer) {}
 
     record SubmitKept(
@@ -42,6 +44,6 @@ final class ReadableTransport extends ActorTransport {
 
     @Override
     public void closeSession(long session, Consumer<? super Outcome<Long>> answer) {
-        client.tell(new RaftClient.CloseSession(session, answer));
+        client.tell(new CloseSession(session, answer));
     }
 }

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
@@ -131,7 +130,7 @@ final class SubscriptionTest {
     @Test
     void anEmptyDeliveryIsConfirmedAsASignOfLife() {
         CompletionStage<List<LogEntry>> next = connection.subscribe(3).next(LIMIT);
-        subscribedFrom(3).tell(new Deliver(new byte[0], 9, server.getRef()));
+        subscribedFrom(3).tell(new Deliver(new byte[0], 9, server.getRef(), Optional.empty()));
 
         assertThat(server.receiveMessage().index()).isEqualTo(2);
         assertThat(next).isNotDone();
@@ -231,28 +230,6 @@ final class SubscriptionTest {
     }
 
     @Test
-    void closingWaitsForASubscriberThatIsRunning() {
-        Semaphore turns = new Semaphore(0);
-        TestProbe<String> events = KIT.createTestProbe();
-        connection.subscribe(3, delivered -> {
-            events.getRef().tell("called");
-            turns.acquireUninterruptibly();
-        });
-        deliver(subscribedFrom(3), server, 3, 3);
-        events.expectMessage("called");
-
-        new Thread(() -> {
-                    connection.close();
-                    events.getRef().tell("closed");
-                })
-                .start();
-
-        events.expectNoMessage(Duration.ofMillis(200));
-        turns.release();
-        events.expectMessage("closed");
-    }
-
-    @Test
     void mistakesAreNamed() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> connection.subscribe(0))
@@ -265,29 +242,6 @@ final class SubscriptionTest {
                 .withMessageContaining("wait for that stage, or cancel it");
         deliver(subscribedFrom(3), server, 3, 3);
         assertThat(join(first)).hasSize(1);
-    }
-
-    @Test
-    void aSubscriberThatBlocksIsConfirmedAfterwardsAndKeepsTheOrder() {
-        Semaphore turns = new Semaphore(0);
-        TestProbe<Long> seen = KIT.createTestProbe();
-        connection.subscribe(3, delivered -> {
-            seen.getRef().tell(delivered.entries().first().index());
-            turns.acquireUninterruptibly();
-        });
-        ActorRef<Deliver> feed = subscribedFrom(3);
-        deliver(feed, server, 3, 4);
-        deliver(feed, server, 5, 5);
-
-        seen.expectMessage(3L);
-        seen.expectNoMessage(Duration.ofMillis(30));
-        server.expectNoMessage(Duration.ZERO);
-        turns.release(2);
-
-        seen.expectMessage(5L);
-        assertThat(server.receiveSeveralMessages(2))
-                .extracting(Processed::index)
-                .containsExactlyInAnyOrder(4L, 5L);
     }
 
     private static void assertClosed(CompletionStage<?> stage, String reason) {
@@ -349,11 +303,11 @@ final class SubscriptionTest {
         LogEntry[] entries = LongStream.rangeClosed(first, last)
                 .mapToObj(SubscriptionTest::noOp)
                 .toArray(LogEntry[]::new);
-        feed.tell(new Deliver(Entries.of(entries).toByteArray(), last, from.getRef()));
+        feed.tell(new Deliver(Entries.of(entries).toByteArray(), last, from.getRef(), Optional.empty()));
     }
 
     private void deliver(ActorRef<Deliver> feed, LogEntry... entries) {
-        feed.tell(new Deliver(Entries.of(entries).toByteArray(), 9, server.getRef()));
+        feed.tell(new Deliver(Entries.of(entries).toByteArray(), 9, server.getRef(), Optional.empty()));
     }
 
     private static LogEntry noOp(long index) {

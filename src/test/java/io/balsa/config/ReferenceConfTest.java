@@ -33,7 +33,7 @@ final class ReferenceConfTest {
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
 
-        ApiList.compare("settings.txt", RenamedSettings.KNOWN.with(settings));
+        ApiList.compare("settings.txt", settings);
     }
 
     @Test

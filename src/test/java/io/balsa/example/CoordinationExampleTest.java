@@ -92,7 +92,7 @@ final class CoordinationExampleTest {
                 "shop",
                 "raft.node-id",
                 "node-1",
-                "raft.rehearsal",
+                "raft.warmup",
                 "off",
                 "raft.client.timeout",
                 "1 m",

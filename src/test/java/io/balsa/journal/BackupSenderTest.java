@@ -286,7 +286,7 @@ final class BackupSenderTest {
     }
 
     private BackupPiece beginLive(long commitIndex) {
-        GetBackup request = new GetBackup(new Target("demo", "main"), 1, operator.getRef(), 1, 0);
+        GetBackup request = new GetBackup(new Target("demo", "main"), 1, operator.getRef(), 1, 0, Optional.empty());
         reader.tell(new LogRead.BeginBackup(request, 1, new EntryId(commitIndex, 1)));
         return operator.expectMessageClass(BackupPiece.class);
     }

@@ -34,7 +34,7 @@ final class GuardianTest {
     /** With timeouts longer than any pause of a busy machine; a test that passes does not use them up. */
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.load());
 
-    private static final NodeConfig CONFIG = NodeConfig.of(ConfigFactory.parseString("raft.rehearsal = off")
+    private static final NodeConfig CONFIG = NodeConfig.of(ConfigFactory.parseString("raft.warmup = off")
             .withFallback(ConfigFactory.parseFile(Path.of("conf/node-1.conf").toFile())));
 
     private final ExitReason exitReason = new ExitReason();

@@ -173,7 +173,7 @@ public final class SampleMessages {
         ClientReply.Status[] statuses = {ClientReply.Status.DONE, ClientReply.Status.SETTLED};
         return List.of(
                 new ClientReply.Submitted(1, statuses, new long[] {4, Long.MAX_VALUE}, TWO),
-                new ClientReply.SessionOpened(1, 2),
+                new ClientReply.SessionOpened(1, 2, Optional.empty()),
                 new ClientReply.SessionClosed(1),
                 new ClientReply.Queried(1, Consistency.STALE, 7, TWO),
                 new ClientReply.TooOld(1, 734),
@@ -193,7 +193,7 @@ public final class SampleMessages {
         return List.of(
                 new AdminRequest.TriggerSnapshot(TARGET, 1, probe()),
                 new AdminRequest.ListSnapshots(TARGET, 1, probe()),
-                new AdminRequest.GetBackup(TARGET, 1, probe(), 7, 0),
+                new AdminRequest.GetBackup(TARGET, 1, probe(), 7, 0, Optional.empty()),
                 new AdminReply.BackupPiece(1, new byte[] {1}, false, Optional.of("why")),
                 new AdminReply.SnapshotTaken(1, LAST, Optional.of("why")),
                 new AdminReply.Snapshots(1, 3, List.of(snapshot)));

@@ -112,7 +112,9 @@ final class DeposedLeaderTest {
                 Consistency.LINEARIZABLE,
                 ClientRequest.Query.ANY_AGE,
                 queries,
-                Optional.of(waitMillis)));
+                Optional.of(waitMillis),
+                Optional.empty(),
+                Optional.of(true)));
     }
 
     /** Both followers acknowledge the log up to an index, and the last round that they were sent. */

@@ -175,7 +175,7 @@ final class ExhaustivenessTest {
                 new Local.Compacted(EntryId.NONE),
                 new Local.SegmentBegun(),
                 new AdminRequest.TriggerSnapshot(TARGET, 1, operator.getRef()),
-                new AdminRequest.GetBackup(TARGET, 1, operator.getRef(), 7, 0),
+                new AdminRequest.GetBackup(TARGET, 1, operator.getRef(), 7, 0, Optional.empty()),
                 new AdminRequest.ListSnapshots(TARGET, 1, operator.getRef()));
     }
 

@@ -172,7 +172,7 @@ final class LeaderTest {
     void aClientMayAskForASessionThatExpiresSooner(long wanted, long expireAfter) {
         follow(N2, 2);
         server.received(N2);
-        server.tell(new ClientRequest.OpenSession(TARGET, 7, client(), Optional.of(wanted)));
+        server.tell(new ClientRequest.OpenSession(TARGET, 7, client(), Optional.of(wanted), Optional.empty()));
         server.tell(new ClientRequest.OpenSession(TARGET, 8, client()));
 
         assertThat(List.of(expireAfter(nextWithEntries(N2)), expireAfter(nextWithEntries(N2))))

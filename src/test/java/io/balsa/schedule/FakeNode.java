@@ -79,7 +79,7 @@ final class FakeNode {
             return apply(relay.id(), submit);
         }
         return relay.request() instanceof Request.OpenSession
-                ? new ClientReply.SessionOpened(relay.id(), ++sessions)
+                ? new ClientReply.SessionOpened(relay.id(), ++sessions, Optional.empty())
                 : new ClientReply.SessionClosed(relay.id());
     }
 

@@ -16,7 +16,7 @@ public final class ApiList {
     private static final Path FRESH = Path.of("target/api");
 
     private static final String GONE = "no longer there, or changed, but in %s. Programs for a released version use it:"
-            + " put it back, or keep the old one beside the new";
+            + " put it back, or remove it from the list and give CHANGELOG.md the upgrade step";
 
     private ApiList() {}
 

@@ -1,7 +1,6 @@
 package io.balsa.client.delivery;
 
 import io.balsa.Consistency;
-import io.balsa.LowLevel;
 import io.balsa.protocol.Request;
 import java.time.Duration;
 
@@ -13,7 +12,6 @@ import java.time.Duration;
  * @param anywhere whether any server may give a linearizable answer, after asking the leader up to which index it must
  *     have applied; if false, only the leader answers
  */
-@LowLevel
 public record Freshness(Consistency consistency, long maxAgeMillis, boolean anywhere) {
 
     /**

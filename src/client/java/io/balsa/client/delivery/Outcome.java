@@ -1,7 +1,6 @@
 package io.balsa.client.delivery;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.WithheldReply;
 import java.util.OptionalLong;
@@ -11,7 +10,6 @@ import java.util.OptionalLong;
  *
  * @param <T> type of the answer
  */
-@LowLevel
 public sealed interface Outcome<T> {
 
     /** The request was carried out. */

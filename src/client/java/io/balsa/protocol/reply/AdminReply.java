@@ -3,7 +3,6 @@ package io.balsa.protocol.reply;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.ShardSet;
@@ -12,12 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The answers of servers to operators. */
-@LowLevel
+@InternalApi
 public sealed interface AdminReply {
     long request();
 
     /** Returns why the server has not done what it was asked, if this kind of answer can say so. */
-    @InternalApi
     default Optional<?> refusal() {
         return Optional.empty();
     }
@@ -67,13 +65,11 @@ public sealed interface AdminReply {
         }
 
         /** The sets of shards that the log of this server has. */
-        @InternalApi
         public List<ShardSet> shards() {
             return replica.flatMap(own -> own.allSets().or(own::shards)).orElse(List.of());
         }
 
         /** The names of the sets whose removal this server knows to be committed. */
-        @InternalApi
         public List<String> removedSets() {
             return replica.flatMap(Replica::removedSets).orElse(List.of());
         }
@@ -118,11 +114,7 @@ public sealed interface AdminReply {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> allSets,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> removedSets) {
 
-        @InternalApi
-        public Replica {}
-
         /** Puts each set where its readers expect it. */
-        @InternalApi
         public Replica(
                 long generation,
                 long usedBytes,
@@ -181,24 +173,6 @@ public sealed interface AdminReply {
                     store,
                     Optional.empty(),
                     List.of());
-        }
-
-        @InternalApi
-        @Override
-        public Optional<List<ShardSet>> shards() {
-            return shards;
-        }
-
-        @InternalApi
-        @Override
-        public Optional<List<ShardSet>> allSets() {
-            return allSets;
-        }
-
-        @InternalApi
-        @Override
-        public Optional<List<String>> removedSets() {
-            return removedSets;
         }
     }
 
@@ -288,31 +262,7 @@ public sealed interface AdminReply {
             long maxSyncMicros,
             List<Refused> refused,
             Optional<Alarm> shortage)
-            implements AdminReply {
-        /** The condition of a server that has enough processor time. */
-        public Condition(
-                long request,
-                String node,
-                String version,
-                long clockMillis,
-                long fullMillis,
-                long syncs,
-                long meanSyncMicros,
-                long maxSyncMicros,
-                List<Refused> refused) {
-            this(
-                    request,
-                    node,
-                    version,
-                    clockMillis,
-                    fullMillis,
-                    syncs,
-                    meanSyncMicros,
-                    maxSyncMicros,
-                    refused,
-                    Optional.empty());
-        }
-    }
+            implements AdminReply {}
 
     /**
      * A peer whose messages are refused.
@@ -486,7 +436,6 @@ public sealed interface AdminReply {
     /** The shards of a cluster.
      * @param drained the members that get no shards
      * @param changed whether the request has changed the plan, or would have. Such a plan is not committed yet */
-    @InternalApi
     record ShardList(long request, List<ShardStatus> shards, List<String> drained, boolean changed)
             implements AdminReply {}
 

@@ -1,6 +1,5 @@
 package io.balsa.protocol.reply;
 
-import io.balsa.LowLevel;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param problem what is wrong, for people to read
  * @param nextStep what to do about it, for people to read
  */
-@LowLevel
 public record Alarm(String name, boolean critical, String problem, String nextStep) {
     /** The state has reached 80 % of its quota. */
     public static final String QUOTA_WARNING = "quota-warning";

@@ -2,11 +2,11 @@ package io.balsa.protocol.reply;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.Consistency;
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 import java.util.Optional;
 
 /** The answers of servers to clients. */
-@LowLevel
+@InternalApi
 public sealed interface ClientReply {
     long request();
 
@@ -69,11 +69,7 @@ public sealed interface ClientReply {
      * @param expireAfterMillis how long the session lives without a command, in log time. Clusters below format level 3
      *     do not send it, and have no named state machines
      */
-    record SessionOpened(long request, long session, Optional<Long> expireAfterMillis) implements ClientReply {
-        public SessionOpened(long request, long session) {
-            this(request, session, Optional.empty());
-        }
-    }
+    record SessionOpened(long request, long session, Optional<Long> expireAfterMillis) implements ClientReply {}
 
     record SessionClosed(long request) implements ClientReply {}
 

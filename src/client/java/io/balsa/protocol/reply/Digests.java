@@ -1,7 +1,6 @@
 package io.balsa.protocol.reply;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import java.util.TreeSet;
  * @param parts one for each state machine, and one for the sessions
  * @param leftOut the machines that have no part; missing in the digests of older versions, which do not say so
  */
-@LowLevel
+@InternalApi
 public record Digests(long index, List<Part> parts, Optional<List<LeftOut>> leftOut) {
     public static final Digests NONE = new Digests(0, List.of());
 
@@ -46,7 +45,6 @@ public record Digests(long index, List<Part> parts, Optional<List<LeftOut>> left
      * Returns the names of the machines without a digest. An older version does not name them, so for it they are the
      * machines that only the other members' digests have.
      */
-    @InternalApi
     public SortedSet<String> missingAmong(Collection<Digests> all) {
         SortedSet<String> missing = new TreeSet<>();
         if (leftOut.isPresent()) {

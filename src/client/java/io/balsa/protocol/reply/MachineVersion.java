@@ -1,7 +1,5 @@
 package io.balsa.protocol.reply;
 
-import io.balsa.LowLevel;
-
 /**
  * The versions of one state machine on one node.
  *
@@ -10,5 +8,4 @@ import io.balsa.LowLevel;
  * @param oldest the oldest version that the node's code supports
  * @param newest the newest one
  */
-@LowLevel
 public record MachineVersion(String machine, int played, int oldest, int newest) {}

@@ -1,6 +1,6 @@
 package io.balsa.protocol.reply;
 
-import io.balsa.LowLevel;
+import io.balsa.InternalApi;
 
 /**
  * A server's state on disk. All sizes are in bytes.
@@ -15,7 +15,7 @@ import io.balsa.LowLevel;
  * @param compactionBytes how much the engine has yet to rewrite; writes slow down when this keeps growing
  * @param damages how often this server has found a file damaged since its start
  */
-@LowLevel
+@InternalApi
 public record StoreStatus(
         long usedBytes,
         long quotaBytes,

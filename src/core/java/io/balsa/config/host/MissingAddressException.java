@@ -1,10 +1,8 @@
 package io.balsa.config.host;
 
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 
 /** This machine does not have the address to listen at, or cannot resolve its name. It may work later. */
-@LowLevel
 public final class MissingAddressException extends RuntimeException {
     /** Creates the exception with a message that names the address. */
     @InternalApi

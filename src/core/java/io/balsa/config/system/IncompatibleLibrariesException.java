@@ -2,7 +2,6 @@ package io.balsa.config.system;
 
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import io.balsa.InternalApi;
-import io.balsa.LowLevel;
 import io.balsa.platform.PekkoVersions;
 import java.util.function.Supplier;
 import org.apache.pekko.Version;
@@ -13,7 +12,6 @@ import scala.util.Properties;
  * a library lacks a class or method that another one needs, or a modular program lacks a module. The message has the
  * versions or the modules.
  */
-@LowLevel
 public final class IncompatibleLibrariesException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

@@ -5,11 +5,11 @@ import io.balsa.InternalApi;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.Administration;
 import io.balsa.client.Connection;
-import io.balsa.client.Delivered;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.PerShard;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.coordination.Coordination;
+import io.balsa.model.LogEntry;
 import io.balsa.model.ShardSet;
 import io.balsa.show.ClusterView;
 import java.time.Duration;
@@ -94,7 +94,7 @@ public interface Cluster extends AutoCloseable {
     boolean mayHaveKeys(ShardSet set);
 
     /** Passes committed entries to the subscriber as they arrive; completes when this cluster is closed. */
-    CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber);
+    CompletionStage<Void> subscribe(long from, Consumer<List<LogEntry>> subscriber);
 
     /**
      * Looks for the reason why no member answers, for a few seconds; empty when no reason is found or a member answers

@@ -8,8 +8,8 @@ import io.balsa.cli.failure.Blocking;
 import io.balsa.cli.failure.Failure;
 import io.balsa.client.Administration;
 import io.balsa.client.Connection;
-import io.balsa.client.Delivered;
 import io.balsa.client.GroupAnswers;
+import io.balsa.client.LogSubscription;
 import io.balsa.client.NodeAdmin;
 import io.balsa.client.PerShard;
 import io.balsa.client.RefusedException;
@@ -23,6 +23,7 @@ import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
 import io.balsa.kv.MalformedException;
 import io.balsa.model.HostName;
+import io.balsa.model.LogEntry;
 import io.balsa.model.PeerAddress;
 import io.balsa.model.ShardSet;
 import io.balsa.platform.lookup.Addresses;
@@ -50,6 +51,8 @@ import java.util.stream.Collectors;
 /** A cluster that is reached over the network. Opens one connection, when the first request needs it. */
 @InternalApi
 public final class RemoteCluster implements Cluster {
+    private static final Duration ENTRY_WAIT = Duration.ofMinutes(1);
+
     private static final Survey.Timeouts TIMEOUTS = new Survey.Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(3));
 
     /** Limits for finding the reason why no member answers: for the whole search, and for one step of it. */
@@ -198,8 +201,19 @@ public final class RemoteCluster implements Cluster {
     }
 
     @Override
-    public CompletionStage<Void> subscribe(long from, Consumer<Delivered> subscriber) {
-        return connection().subscribe(from, subscriber);
+    public CompletionStage<Void> subscribe(long from, Consumer<List<LogEntry>> subscriber) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        passOn(connection().subscribe(from), subscriber, ended);
+        return ended;
+    }
+
+    private void passOn(LogSubscription log, Consumer<List<LogEntry>> subscriber, CompletableFuture<Void> ended) {
+        log.next(ENTRY_WAIT)
+                .thenAccept(subscriber.andThen(_ -> passOn(log, subscriber, ended)))
+                .exceptionally(failure -> {
+                    boolean _ = connection().isClosed() ? ended.complete(null) : ended.completeExceptionally(failure);
+                    return null;
+                });
     }
 
     @Override

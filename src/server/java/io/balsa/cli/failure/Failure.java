@@ -3,9 +3,11 @@ package io.balsa.cli.failure;
 import com.typesafe.config.ConfigException;
 import io.balsa.InternalApi;
 import io.balsa.client.AdminFailure;
+import io.balsa.client.LogGapException;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome;
 import io.balsa.config.BadConfigException;
 import io.balsa.model.Advice;
 import io.balsa.show.Output;
@@ -61,6 +63,9 @@ public final class Failure extends RuntimeException {
         }
         if (cause instanceof RefusedException refused) {
             return of(refused);
+        }
+        if (cause instanceof LogGapException gap) {
+            return of(new RefusedException(Outcome.Refusal.OUT_OF_RANGE, gap.getMessage()));
         }
         if (cause instanceof AdminFailure failure) {
             return of(failure);

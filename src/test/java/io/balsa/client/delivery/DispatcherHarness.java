@@ -233,7 +233,7 @@ final class DispatcherHarness implements RequestDispatcher.Context {
     /** Answers the request for a session. */
     DispatcherHarness opensSession(String address, long session) {
         long request = gets(address, ClientRequest.OpenSession.class).request();
-        return replies(new ClientReply.SessionOpened(request, session));
+        return replies(new ClientReply.SessionOpened(request, session, Optional.empty()));
     }
 
     /** Answers that the leader has applied all commands, the first of them at {@code index}. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The log and sessions of a {@link ModelCluster}. It applies each sequence number of a session once. */
 public final class ModelLog {
@@ -24,7 +25,7 @@ public final class ModelLog {
 
     ClientReply apply(Frame.Relay relay) {
         if (!(relay.request() instanceof Request.Submit submit)) {
-            return new ClientReply.SessionOpened(relay.id(), ++lastIndex);
+            return new ClientReply.SessionOpened(relay.id(), ++lastIndex, Optional.empty());
         }
         long[] indexes = new long[submit.commands().length];
         for (int i = 0; i < indexes.length; i++) {

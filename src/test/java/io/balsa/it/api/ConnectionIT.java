@@ -34,11 +34,8 @@ import io.balsa.typed.TypedClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -141,24 +138,21 @@ final class ConnectionIT {
     }
 
     @EachClientKind
-    void aSubscriberSeesEachEntryOnceAlsoWhenItsServerGoes(ClientKind kind) throws InterruptedException {
+    void aSubscriberSeesEachEntryOnceAlsoWhenItsServerGoes(ClientKind kind) {
         Connection connection = open(kind);
-        BlockingQueue<LogEntry> seen = new LinkedBlockingQueue<>();
         long last = join(connection.submit(new byte[] {1})).index();
-        CompletionStage<Void> ended =
-                connection.subscribe(last, delivered -> delivered.entries().forEach(seen::add));
-        expect(seen, last, last);
+        LogSubscription seen = connection.subscribe(last);
+        last = expect(seen, last, last);
 
         for (TestNode node : cluster.nodes()) {
             node.stop();
             long next = join(connection.submit(new byte[] {1})).index();
-            expect(seen, last + 1, next);
-            last = next;
+            last = expect(seen, last + 1, next);
             node.restart();
         }
 
         connection.close();
-        assertThat(ended.toCompletableFuture()).isCompleted();
+        assertThat(seen.next(Waiting.LIMIT)).failsWithin(Waiting.LIMIT);
     }
 
     @EachClientKind
@@ -340,12 +334,17 @@ final class ConnectionIT {
         return cluster.nodes().stream().map(TestNode::address).toList();
     }
 
-    private static void expect(BlockingQueue<LogEntry> seen, long first, long last) throws InterruptedException {
-        for (long index = first; index <= last; index++) {
-            LogEntry entry = seen.poll(20, TimeUnit.SECONDS);
-            assertThat(entry).as("entry %s", index).isNotNull();
-            assertThat(entry.index()).isEqualTo(index);
+    /** Returns the last index that it has read, which may be after the wanted one. */
+    private static long expect(LogSubscription log, long first, long last) {
+        long index = first;
+        while (index <= last) {
+            List<LogEntry> entries = join(log.next(Waiting.LIMIT));
+            assertThat(entries).as("entry %s", index).isNotEmpty();
+            for (LogEntry entry : entries) {
+                assertThat(entry.index()).isEqualTo(index++);
+            }
         }
+        return index - 1;
     }
 
     private static <T> T join(CompletionStage<T> stage) {

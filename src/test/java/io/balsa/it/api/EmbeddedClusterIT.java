@@ -8,6 +8,7 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.Raft;
 import io.balsa.client.Connection;
+import io.balsa.client.LogSubscription;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.Coordination;
@@ -16,6 +17,7 @@ import io.balsa.it.fixture.CountingMachine;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.protocol.Target;
 import io.balsa.testkit.TestCluster;
@@ -262,15 +264,9 @@ final class EmbeddedClusterIT {
     private List<Payload> payloads(long from) {
         Config config = Timeouts.client();
         List<String> endpoints = cluster.nodes().stream().map(TestNode::address).toList();
-        try (Connection connection = Connection.open(endpoints, new Target("test", "main"), config)) {
-            List<Payload> payloads = new ArrayList<>();
-            CompletableFuture<Void> one = new CompletableFuture<>();
-            connection.subscribe(from, delivered -> {
-                delivered.entries().forEach(entry -> payloads.add(entry.payload()));
-                one.complete(null);
-            });
-            join(one);
-            return payloads;
+        try (Connection connection = Connection.open(endpoints, new Target("test", "main"), config);
+                LogSubscription log = connection.subscribe(from)) {
+            return join(log.next(Waiting.LIMIT)).stream().map(LogEntry::payload).toList();
         }
     }
 

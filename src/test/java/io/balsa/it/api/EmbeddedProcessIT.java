@@ -49,7 +49,7 @@ final class EmbeddedProcessIT {
     @Test
     void aProgramEndsThoughItsStateMachineHangs() throws Exception {
         int port = Ports.free();
-        String settings = "raft { cluster-id = it, node-id = n, rehearsal = off, data-dir = \"" + folder
+        String settings = "raft { cluster-id = it, node-id = n, warmup = off, data-dir = \"" + folder
                 + "\", peers.n = \"pekko://raft@127.0.0.1:" + port + "/user/raft\" }";
         Process process = new ProcessBuilder(JavaPrograms.command(HangingProgram.class, List.of(), settings))
                 .redirectErrorStream(true)

@@ -205,7 +205,7 @@ final class FailedStartIT {
                         "lonely",
                         "raft.node-id",
                         "node-1",
-                        "raft.rehearsal",
+                        "raft.warmup",
                         "off",
                         "raft.data-dir",
                         folder.toString(),

@@ -153,21 +153,6 @@ final class GuestIT {
         }
     }
 
-    @EachClientKind
-    void anErrorOfASubscriberEndsItsSubscriptionAndNotTheClient(ClientKind kind) {
-        try (Raft raft = Raft.start(config(), new Machine());
-                Connection client = client(kind, raft)) {
-            Waiting.served(() -> client.submit(new byte[] {0}));
-
-            assertThat(client.subscribe(1, delivered -> {
-                        throw new NoClassDefFoundError("a mistake of the program");
-                    }))
-                    .failsWithin(Waiting.LIMIT);
-
-            assertThat(client.submit(new byte[] {0})).succeedsWithin(Waiting.LIMIT);
-        }
-    }
-
     private Connection client(ClientKind kind, Raft raft) {
         return kind == ClientKind.ACTOR
                 ? raft.connection().runtime().share()
@@ -178,7 +163,7 @@ final class GuestIT {
         return Timeouts.with(ConfigFactory.parseMap(Map.of(
                         "cluster-id", "it",
                         "node-id", "n",
-                        "rehearsal", "off",
+                        "warmup", "off",
                         "http.embedded", "on",
                         "http.port", httpPort,
                         "data-dir", folder.toString(),

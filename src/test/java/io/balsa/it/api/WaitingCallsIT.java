@@ -141,7 +141,6 @@ final class WaitingCallsIT {
         Coordination shared = Coordination.of(client, LONG);
         add("watch", shared.map(name).watch("key", change -> {}).whenStopped());
         add("session", join(KeptSession.open(client, LONG)).ended());
-        add("subscriber", client.subscribe(1, delivered -> {}));
         add("missing set", client.shards("missing"));
         add(
                 "registration in a missing set",

@@ -32,7 +32,7 @@ final class HostileHostIT {
     private static final String SETTINGS = """
             pekko.loggers = ["org.apache.pekko.event.slf4j.Slf4jLogger"]
             pekko.logger-startup-timeout = 1 m
-            raft { cluster-id = hostile, rehearsal = off, http.embedded = on, read.clock-drift-percent = 25 }
+            raft { cluster-id = hostile, warmup = off, http.embedded = on, read.clock-drift-percent = 25 }
             raft.lease { heartbeat-timeout = 4 s, heartbeat-interval = 500 ms, lease-operation-timeout = 1 s }
             """;
 

@@ -166,7 +166,7 @@ final class NodeScriptIT {
     @Test
     void aMisspeltSystemPropertyGetsAWarning() throws Exception {
         String properties =
-                "-Draft.datadir=x -Draft.server.of.others=1 -Draft.rehearsal=off" + " -Draft.peers.n=127.0.0.1:1";
+                "-Draft.datadir=x -Draft.server.of.others=1 -Draft.warmup=off" + " -Draft.peers.n=127.0.0.1:1";
 
         Shell.Result checked = Shell.run(Map.of("JAVA_OPTS", properties), SCRIPT.toString(), "node-1.conf", "--check");
 

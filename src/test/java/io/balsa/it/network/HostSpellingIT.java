@@ -74,7 +74,7 @@ final class HostSpellingIT {
     private Raft node(String id, String first, String second, String... without) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("raft.cluster-id", "spelling");
-        settings.put("raft.rehearsal", "off");
+        settings.put("raft.warmup", "off");
         settings.put("raft.data-dir", folder.toString());
         settings.put("raft.node-id", id);
         settings.put("raft.peers.n1", "pekko://raft@" + first + "/user/raft");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Streams of entries and of commands that run on while their cluster is set up anew. */
 @Tag("light")
 final class EntriesAfterRestoreIT {
-    private static final String SETTINGS = "raft.extension.state-machine = \"io.balsa.it.fixture.CountingMachine\"";
+    private static final String SETTINGS = "raft.state-machine = \"io.balsa.it.fixture.CountingMachine\"";
 
     @TempDir
     private Path folder;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("light")
 final class ExtensionIT {
     private static final byte[] COMMAND = {1};
-    private static final String COUNTER = "raft.extension.state-machine = \"io.balsa.it.fixture.CountingMachine\"\n";
+    private static final String COUNTER = "raft.state-machine = \"io.balsa.it.fixture.CountingMachine\"\n";
     private static final String CLUSTER = "pekko.actor.provider = cluster\n";
 
     @TempDir
@@ -59,8 +59,8 @@ final class ExtensionIT {
 
     @ParameterizedTest
     @CsvSource({
-        "raft.extension.state-machine = NoSuchClass, pass a BalsaSetup",
-        "raft.extension.state-machine = java.lang.String, implements StateMachine",
+        "raft.state-machine = NoSuchClass, pass a BalsaSetup",
+        "raft.state-machine = java.lang.String, implements StateMachine",
         "raft.extension.survive-downing = perhaps, survive-downing",
         "raft.nodeid = node-0, Did you mean raft.node-id"
     })

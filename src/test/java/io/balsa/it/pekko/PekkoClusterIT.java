@@ -69,7 +69,7 @@ final class PekkoClusterIT {
             }
             raft {
               cluster-id = "shop"
-              rehearsal = off
+              warmup = off
               tls.enabled = on
             }
             """);

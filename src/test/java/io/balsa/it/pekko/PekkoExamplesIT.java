@@ -24,7 +24,7 @@ final class PekkoExamplesIT {
                 "-Draft.peers.example=pekko://raft@127.0.0.1:" + Ports.free() + "/user/raft",
                 // An example sends its only commands while its node is still cold.
                 "-Draft.client.timeout=1m",
-                "-Draft.rehearsal=off",
+                "-Draft.warmup=off",
                 "-Dpekko.remote.artery.bind.bind-timeout=1m",
                 "-Dpekko.logger-startup-timeout=1m",
                 "-Dpekko.remote.artery.canonical.port=" + Ports.free());

@@ -266,7 +266,7 @@ final class PekkoVersionsIT {
         Path password = CertificateAuthority.password(folder.resolve("password"));
         return ConfigFactory.parseString("""
                         raft {
-                          cluster-id = shop, node-id = n, data-dir = data, rehearsal = off
+                          cluster-id = shop, node-id = n, data-dir = data, warmup = off
                           extension.state-machine = "io.balsa.it.fixture.CountingMachine"
                         }
                         """)

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Subscriber actors and streams when their cluster is away, is upgraded, shuts down or fails. */
 @Tag("light")
 final class SubscriberOutagesIT {
-    private static final String MACHINE = "raft.extension.state-machine = \"io.balsa.pekko.Board$Emitting\"";
+    private static final String MACHINE = "raft.state-machine = \"io.balsa.pekko.Board$Emitting\"";
     private static final Config PATIENT = ConfigFactory.parseString("raft.client.timeout = 1 m");
 
     private final ActorTestKit kit = ActorTestKit.create();

@@ -73,7 +73,8 @@ final class ApplierAnswersTest {
                 ClientRequest.Query.ANY_AGE,
                 new byte[][] {"q".getBytes(UTF_8)},
                 Optional.empty(),
-                Optional.of(timeoutMillis));
+                Optional.of(timeoutMillis),
+                Optional.of(true));
     }
 
     @Test
@@ -154,7 +155,7 @@ final class ApplierAnswersTest {
                 applierHarness.waiting(3, 3, 3),
                 applierHarness.waiting(4, 4, 4));
         assertThat(applierHarness.expectReply(ClientReply.SessionOpened.class))
-                .isEqualTo(new ClientReply.SessionOpened(1, 1));
+                .isEqualTo(new ClientReply.SessionOpened(1, 1, Optional.empty()));
         assertThat(applierHarness.expectReply(ClientReply.Submitted.class).statuses())
                 .containsExactly(Status.DONE);
         assertThat(applierHarness.expectReply(ClientReply.SessionClosed.class))
@@ -177,7 +178,7 @@ final class ApplierAnswersTest {
                 applierHarness.waiting(2, 2, 2),
                 applierHarness.waiting(3, 3, 3));
         assertThat(applierHarness.expectReply(ClientReply.SessionOpened.class))
-                .isEqualTo(new ClientReply.SessionOpened(1, id));
+                .isEqualTo(new ClientReply.SessionOpened(1, id, Optional.empty()));
         assertThat(applierHarness.expectReply(ClientReply.Submitted.class).statuses())
                 .containsExactly(Status.SESSION_EXPIRED);
         assertThat(applierHarness.expectReply(ClientReply.Submitted.class).statuses())

@@ -235,7 +235,15 @@ public final class ApplierHarness {
 
     private void ask(long readIndex, long request, Optional<Long> waitMillis, byte[]... queries) {
         ClientRequest.Query query = new ClientRequest.Query(
-                TARGET, request, client(), Consistency.LINEARIZABLE, ClientRequest.Query.ANY_AGE, queries, waitMillis);
+                TARGET,
+                request,
+                client(),
+                Consistency.LINEARIZABLE,
+                ClientRequest.Query.ANY_AGE,
+                queries,
+                waitMillis,
+                Optional.empty(),
+                Optional.of(true));
         ask(readIndex, query);
     }
 

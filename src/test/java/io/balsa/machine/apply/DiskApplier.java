@@ -227,7 +227,8 @@ public final class DiskApplier implements AutoCloseable {
                 ClientRequest.Query.ANY_AGE,
                 new byte[][] {query},
                 waitMillis,
-                timeoutMillis);
+                timeoutMillis,
+                Optional.of(true));
         queries.take(request);
         applier.tell(new PendingQuery(0, request, clock.get()));
     }

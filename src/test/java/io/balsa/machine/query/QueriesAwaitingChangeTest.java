@@ -141,7 +141,9 @@ final class QueriesAwaitingChangeTest {
                 Consistency.LINEARIZABLE,
                 ClientRequest.Query.ANY_AGE,
                 new byte[][] {bytes},
-                Optional.of(waitMillis));
+                Optional.of(waitMillis),
+                Optional.empty(),
+                Optional.of(true));
     }
 
     private void wake(int count) {

@@ -96,7 +96,9 @@ final class QueriesWithoutRoomTest {
                     Consistency.STALE,
                     ClientRequest.Query.ANY_AGE,
                     one,
-                    Optional.empty());
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(true));
             harness.queries.take(query);
             queries.ask(new PendingQuery(0, query, 0), 0);
         }

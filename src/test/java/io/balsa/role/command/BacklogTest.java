@@ -231,6 +231,14 @@ final class BacklogTest {
     private static ClientRequest.Submit submit(long session, long sequence, long firstOpen, byte[] command) {
         byte[][] commands = {command};
         return new ClientRequest.Submit(
-                new Target("test", "main"), 1, null, session, sequence, firstOpen, commands, Optional.of(5000L));
+                new Target("test", "main"),
+                1,
+                null,
+                session,
+                sequence,
+                firstOpen,
+                commands,
+                Optional.of(5000L),
+                Optional.empty());
     }
 }
