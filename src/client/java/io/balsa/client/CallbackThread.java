@@ -219,7 +219,7 @@ final class CallbackThread {
         return new Stage<>();
     }
 
-    /** Does the same for a task, from now on until it has run. */
+    /** Wraps a task for another thread, so that {@link #awaitCallbacks} waits until it has run. */
     Runnable awaited(Runnable task) {
         Call call = new Call();
         calls.add(call);

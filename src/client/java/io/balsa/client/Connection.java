@@ -183,7 +183,15 @@ public final class Connection implements BalsaClient, AutoCloseable {
      */
     @InternalApi
     public CompletionStage<ClientReply.SessionOpened> openSession(Duration timeToLive) {
-        return runtime.sendHarmless(answer -> transport.openKept(timeToLive, answer));
+        return runtime.beginForProgram(() -> runtime.<ClientReply.SessionOpened>sendDirect(
+                        answer -> transport.openKept(timeToLive, answer))
+                .thenApply(opened -> {
+                    if (opened.expireAfterMillis().isEmpty()) {
+                        closeSession(opened.session()); // it would live as long as sessions can
+                        throw RefusedException.withoutNamedMachines();
+                    }
+                    return opened;
+                }));
     }
 
     /** Closes a session. Succeeds even if there is no such session. */

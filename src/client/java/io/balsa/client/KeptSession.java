@@ -117,7 +117,8 @@ public final class KeptSession implements AutoCloseable {
 
     /** Returns how long the session lives without a command. */
     private static Duration granted(Duration wanted, SessionOpened opened) {
-        Duration granted = Duration.ofMillis(opened.expireAfterMillis().orElseThrow(RefusedException::tooOld));
+        Duration granted =
+                Duration.ofMillis(opened.expireAfterMillis().orElseThrow(RefusedException::withoutNamedMachines));
         if (granted.plusMillis(1).compareTo(wanted) <= 0) {
             LOG.warn(
                     "the cluster has shortened a session's time to live from {} to {}: ask for less, or raise"

@@ -16,11 +16,12 @@ public final class RefusedException extends RuntimeException {
         this.refusal = refusal;
     }
 
-    /** Returns the refusal of a cluster whose leader writes an older format than this client needs. */
-    static RefusedException tooOld() {
+    /** Returns the refusal of a session with a lifetime of its own, which needs named state machines. */
+    static RefusedException withoutNamedMachines() {
         return new RefusedException(
                 Outcome.Refusal.UNSUPPORTED,
-                "the leader writes a format that is too old for this client: upgrade the nodes to this version");
+                "the leader has no named state machines, or writes an old format: start the nodes with this version,"
+                        + " and with Raft.start or CoordinationMachines.beside");
     }
 
     /** Returns the refusal of a key or a lock whose tag belongs to another shard. */

@@ -140,7 +140,12 @@ public final class ReaderInstance<E> {
                         .map(place -> " in " + place)
                         .orElse("");
         this.failures = new ReaderFailures(connection, description, log);
-        this.election = new ReaderElection(client, name, this::onTermLost);
+        this.election = new ReaderElection(
+                client,
+                name,
+                this::onTermLost,
+                refused -> failures.warn(
+                        "reads without an election, so other instances may read too", refused.getMessage()));
         this.registersAtOnce = from instanceof Start.At;
         this.start = () -> bookmarkOf(from);
         if (from instanceof Start.At at) {

@@ -6,7 +6,6 @@ import io.balsa.model.ByteWriter;
 import io.balsa.model.FormatLevel.Rules;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * A command that changes the key-value machine. It is encoded as the version of the format, the kind, and the
@@ -176,25 +175,23 @@ public sealed interface KvCommand {
      */
     @InternalApi
     enum Kind {
-        PUT(1, _ -> true, "put", Put.class),
-        DELETE(2, _ -> true, "del", Delete.class),
-        COMPARE_AND_SET(3, _ -> true, "cas", CompareAndSet.class),
-        INCREMENT(4, _ -> true, "incr", Increment.class),
-        APPEND(5, _ -> true, "append", Append.class),
-        PUT_EXPIRING(6, Rules::hasExpiries, "put", PutExpiring.class),
-        TRANSACTION(7, Rules::hasExpiries, "txn", Transaction.class),
-        PUT_KEEPING_EXPIRY(8, Rules::keepsExpiries, "put", PutKeepingExpiry.class);
+        PUT(1, "put", Put.class),
+        DELETE(2, "del", Delete.class),
+        COMPARE_AND_SET(3, "cas", CompareAndSet.class),
+        INCREMENT(4, "incr", Increment.class),
+        APPEND(5, "append", Append.class),
+        PUT_EXPIRING(6, "put", PutExpiring.class),
+        TRANSACTION(7, "txn", Transaction.class),
+        PUT_KEEPING_EXPIRY(8, "put", PutKeepingExpiry.class);
 
         private static final Kind[] ALL = values();
 
         private final int number;
-        private final Predicate<Rules> isKnown;
         private final String verb;
         private final Class<? extends KvCommand> type;
 
-        Kind(int number, Predicate<Rules> isKnown, String verb, Class<? extends KvCommand> type) {
+        Kind(int number, String verb, Class<? extends KvCommand> type) {
             this.number = number;
-            this.isKnown = isKnown;
             this.verb = verb;
             this.type = type;
         }
@@ -210,9 +207,14 @@ public sealed interface KvCommand {
 
         /** Returns whether the machine knows a command and all its parts under these rules. */
         public static boolean isKnown(KvCommand command, Rules rules) {
-            return of(command).isKnown.test(rules)
-                    && (!(command instanceof Transaction transaction)
-                            || transaction.writes().stream().allMatch(write -> isKnown(write, rules)));
+            return switch (of(command)) {
+                case PUT, DELETE, COMPARE_AND_SET, INCREMENT, APPEND -> true;
+                case PUT_EXPIRING -> rules.hasExpiries();
+                case TRANSACTION ->
+                    rules.hasExpiries()
+                            && ((Transaction) command).writes().stream().allMatch(write -> isKnown(write, rules));
+                case PUT_KEEPING_EXPIRY -> rules.keepsExpiries();
+            };
         }
 
         /** Returns the name of the command on the command line, in the field {@code op} of HTTP, and in listed logs. */

@@ -74,6 +74,11 @@ public final class MachineAddress {
                 && isNameLength(message[Long.BYTES], message.length - HEAD);
     }
 
+    /** Returns whether the bytes begin with a name that a machine can have. The host answers the other names itself. */
+    public static boolean namesMachine(byte[] message) {
+        return isIn(message) && message[HEAD] != '-';
+    }
+
     private static boolean isNameLength(int length, int present) {
         return length > 0 && length <= Math.min(LONGEST_NAME, present);
     }

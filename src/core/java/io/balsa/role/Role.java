@@ -105,9 +105,9 @@ abstract class Role extends AbstractBehavior<RaftMessage> {
                 .onMessage(Rpc.Response.class, this::isOutdated, this::ignore) // §5.1
                 .onMessage(ClientRequest.class, this::isForeign, any -> refuseClient(any, Reason.FOREIGN))
                 .onMessage(
-                        ClientRequest.Query.class,
-                        server.clients()::refusesAsTooOld,
-                        old -> refuseClient(old, Reason.UNSUPPORTED))
+                        ClientRequest.class,
+                        server.clients()::isUnsupported,
+                        any -> refuseClient(any, Reason.UNSUPPORTED))
                 .onMessage(AdminRequest.class, any -> isForeign(any.target()), stay(admin::refuseForeign))
                 .onMessage(ClientRequest.class, any -> !mayAnswer(any), this::refuseClientForNow);
         return operatorRules(workerRules(commonRules(rules(table))), admin).build();

@@ -1,5 +1,6 @@
 package io.balsa.role;
 
+import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
@@ -78,7 +79,8 @@ final class Server {
         this.vouching = new Vouching(node, presence, this::randomNumber);
         this.greetings = new Greetings(node, joining, vouching);
         this.admission = new PeerAdmission(node, greetings, founding, joining);
-        this.clients = new ClientAdmission(node);
+        this.clients = new ClientAdmission(
+                node, HostedMachine.of(environment.machine()).group().isPresent());
         this.stallDetector = new StallDetector(
                 clock.timing().heartbeat(), () -> clock.electionTimeout().max());
         node.start(replica, joining.hasJoined());

@@ -9,6 +9,9 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.balsa.site.SitePages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -21,17 +24,18 @@ import org.junit.jupiter.api.Tag;
 final class FrontDoorTest {
     private static final Pattern NAME = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]\\w+)`");
 
-    private static final String OVERVIEW = SitePages.read("../../core/overview.html");
+    private static final Path OVERVIEW = Path.of("src/core/overview.html");
 
     @ArchTest
-    static void theManualListsExactlyTheOtherPublicClasses(JavaClasses balsa) {
+    static void theManualListsExactlyTheOtherPublicClasses(JavaClasses balsa) throws IOException {
+        String overview = Files.readString(OVERVIEW);
         String page = SitePages.read("low-level.md");
         List<String> listed = NAME.matcher(page.substring(page.indexOf("\n|"), page.indexOf("\n## ")))
                 .results()
                 .map(name -> name.group(1))
                 .toList();
 
-        assertThat(ofBalsaItself(balsa).filter(type -> type.isTopLevelClass() && !isInOverview(type)))
+        assertThat(ofBalsaItself(balsa).filter(type -> type.isTopLevelClass() && !isIn(overview, type)))
                 .extracting(JavaClass::getSimpleName)
                 .as("add a new public class to overview.html, or to the table of low-level.md")
                 .containsExactlyInAnyOrderElementsOf(listed);
@@ -39,9 +43,11 @@ final class FrontDoorTest {
 
     /** Internal members count too: a compiler needs the types of all that are public. */
     @ArchTest
-    static void noTypeOfPekkoOrScalaIsInItsSignatures(JavaClasses balsa) {
+    static void noTypeOfPekkoOrScalaIsInItsSignatures(JavaClasses balsa) throws IOException {
+        String overview = Files.readString(OVERVIEW);
+
         assertThat(ofBalsaItself(balsa)
-                        .filter(FrontDoorTest::isInOverview)
+                        .filter(type -> isIn(overview, type))
                         .flatMap(FrontDoorTest::signatureTypes)
                         .map(JavaClass::getName))
                 .contains("java.util.concurrent.CompletionStage")
@@ -65,9 +71,9 @@ final class FrontDoorTest {
                 .filter(type -> !type.getPackageName().matches(elsewhere));
     }
 
-    private static boolean isInOverview(JavaClass type) {
+    private static boolean isIn(String overview, JavaClass type) {
         return type.getEnclosingClass()
-                .map(FrontDoorTest::isInOverview)
-                .orElseGet(() -> OVERVIEW.contains("{@link " + type.getName() + "}"));
+                .map(outer -> isIn(overview, outer))
+                .orElseGet(() -> overview.contains("{@link " + type.getName() + "}"));
     }
 }

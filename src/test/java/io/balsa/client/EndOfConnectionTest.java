@@ -94,6 +94,8 @@ final class EndOfConnectionTest {
         Connection share = connection.runtime().share();
         int before = share.runtime().timers().running();
         share.subscribe(1).close();
+        assertThat(subscribers.get(0).cancelled()).isDone();
+        subscribers.get(0).ended().accept(new Outcome.Done<>(null));
 
         assertThat(share.runtime().timers().running()).isEqualTo(before);
     }

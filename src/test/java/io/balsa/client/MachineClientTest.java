@@ -39,14 +39,18 @@ final class MachineClientTest {
         KIT.shutdownTestKit();
     }
 
-    /** A leader of the last release may still write the format of one that has no named machines. */
+    /** A node in the actor system of a program may have only its own state machine. */
     @Test
     void aSessionWithoutItsLifetimeIsRefused() {
         CompletionStage<?> opened = KeptSession.open(connection, Duration.ofSeconds(10));
 
         answer(new SessionOpened(1, 77, Optional.empty()));
 
-        assertRefused(opened, "upgrade the nodes");
+        assertRefused(opened, "no named state machines");
+        assertThat(client.expectMessageClass(ReadableTransport.CloseSession.class)
+                        .session())
+                .as("it would live for an hour")
+                .isEqualTo(77);
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.balsa.typed.TypedMachine;
 
 /**
  * Issues tickets with consecutive numbers, and emits an event for each. Released nodes run this class too, so it may
- * use only the API of 1.1.0.
+ * use only the API of the last release.
  */
 public final class TicketMachine extends TypedMachine<TicketMachine.Tickets> {
     public record Issue() implements Command<Long> {}

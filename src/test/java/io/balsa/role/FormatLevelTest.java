@@ -178,9 +178,21 @@ final class FormatLevelTest {
         assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.UNSUPPORTED);
     }
 
+    @Test
+    void aServerWithOnlyOneMachineRefusesACommandForANamedOne() {
+        lead();
+        byte[][] command = {MachineAddress.put(ServerHarness.QUEUE, new byte[1])};
+
+        server.tell(new ClientRequest.Submit(TARGET, 1, new Client(client.ref(), client.ref()), 0, 0, 0, command));
+
+        assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.UNSUPPORTED);
+        assertThat(lastIndex()).isEqualTo(2);
+    }
+
     /** Its main state machine would get the query with the name. */
     @Test
     void anEmptyServerAnswersNoStaleQueryForANamedMachine() {
+        restart(ServerHarness.with(Map.of(ServerHarness.QUEUE, "")));
         byte[][] query = {MachineAddress.put(ServerHarness.QUEUE, new byte[1])};
 
         server.tell(new ClientRequest.Query(

@@ -197,7 +197,7 @@ public final class LocalReplica implements Replica {
                                 Math.max(applied.get(), node.log().base().index()))
                         .rules()
                         .hasNamedMachines()
-                && Stream.of(query.queries()).anyMatch(MachineAddress::isIn);
+                && Stream.of(query.queries()).anyMatch(MachineAddress::namesMachine);
     }
 
     private static boolean acceptsAnyAge(ClientRequest request) {

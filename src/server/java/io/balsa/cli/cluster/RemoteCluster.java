@@ -203,15 +203,19 @@ public final class RemoteCluster implements Cluster {
     @Override
     public CompletionStage<Void> subscribe(long from, Consumer<List<LogEntry>> subscriber) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        passOn(connection().subscribe(from), subscriber, ended);
-        return ended;
+        Connection own = connection();
+        passOn(own.subscribe(from), subscriber, ended);
+        return ended.exceptionallyCompose(failure -> own.runtime().isClosedInOrder()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(failure));
     }
 
-    private void passOn(LogSubscription log, Consumer<List<LogEntry>> subscriber, CompletableFuture<Void> ended) {
+    private static void passOn(
+            LogSubscription log, Consumer<List<LogEntry>> subscriber, CompletableFuture<Void> ended) {
         log.next(ENTRY_WAIT)
                 .thenAccept(subscriber.andThen(_ -> passOn(log, subscriber, ended)))
                 .exceptionally(failure -> {
-                    boolean _ = connection().isClosed() ? ended.complete(null) : ended.completeExceptionally(failure);
+                    ended.completeExceptionally(failure);
                     return null;
                 });
     }

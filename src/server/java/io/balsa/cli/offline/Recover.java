@@ -59,7 +59,7 @@ public final class Recover extends OfflineVerb {
 
     private void recoverGroup(NodeConfig config, Console console) {
         GroupRecovery group = GroupRecovery.check(data.disk(console), config);
-        carryOut(List.of(group), config, console);
+        carryOut(List.of(group), console);
         console.print(group.report());
         Path node = data.nodeFolder();
         if (group.name().equals(config.settings().group())
@@ -80,7 +80,7 @@ public final class Recover extends OfflineVerb {
         List<GroupRecovery> groups =
                 folders.stream().map(disk -> GroupRecovery.check(disk, config)).toList();
         Set<String> missing = missingGroups(groups, config);
-        carryOut(groups, config, console);
+        carryOut(groups, console);
         console.print(GroupRecovery.summary(groups));
         if (!missing.isEmpty()) {
             console.output()
@@ -108,7 +108,7 @@ public final class Recover extends OfflineVerb {
         return ShardSettings.of(config).groups();
     }
 
-    private void carryOut(List<GroupRecovery> groups, NodeConfig config, Console console) {
+    private void carryOut(List<GroupRecovery> groups, Console console) {
         groups.forEach(group -> group.loss().ifPresent(loss -> console.output().remark("warning: " + loss)));
         if (accepted && !dryRun) {
             groups.forEach(GroupRecovery::carryOut);
