@@ -1,10 +1,8 @@
 package io.balsa.pekko;
 
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.RefusedException;
 import io.balsa.client.SessionLostException;
 import io.balsa.client.UnavailableException;
-import io.balsa.client.delivery.Outcome;
 import io.balsa.coordination.AsyncLocks;
 import io.balsa.coordination.Held;
 import io.balsa.threads.QueuedLogger;
@@ -134,12 +132,10 @@ public final class BalsaLease extends Lease {
                 : CompletableFuture.failedFuture(cause);
     }
 
-    /** A new cluster refuses sessions as unsupported until its leader has heard from every node. */
     private static boolean isTemporary(Throwable cause) {
         return cause instanceof UnavailableException
                 || cause instanceof OutcomeUnknownException
-                || cause instanceof SessionLostException
-                || (cause instanceof RefusedException refused && refused.refusal() == Outcome.Refusal.UNSUPPORTED);
+                || cause instanceof SessionLostException;
     }
 
     private CompletionStage<Void> onGranted(

@@ -24,7 +24,7 @@ import org.apache.pekko.pattern.StatusReply;
 /**
  * Puts and gets strings in the key-value store that {@code bin/client.sh} and HTTP use, for the actors of one process.
  * {@link SubscribeToCommands} sends its commands to a subscriber.
- * {@link Balsa#keyValues()} returns a shared instance. A new cluster refuses its requests until each node has run.
+ * {@link Balsa#keyValues()} returns a shared instance.
  *
  * <p>An error reply contains an exception of {@link BalsaClient}, or an {@link IllegalArgumentException} for a key that
  * is empty or too long.

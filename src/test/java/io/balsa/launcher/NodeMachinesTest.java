@@ -98,7 +98,7 @@ final class NodeMachinesTest {
 
     @Test
     void checkNamesTheMachinesAndCreatesNoFolder() throws IOException {
-        assertThat(check("extension." + BANK, QUEUE, "machines.a.b = " + Counter.class.getName()))
+        assertThat(check(BANK, QUEUE, "machines.a.b = " + Counter.class.getName()))
                 .isZero();
 
         assertThat(output.toString().lines())
@@ -190,7 +190,7 @@ final class NodeMachinesTest {
         assertThat(record()).doesNotExist();
 
         assertRefused("has run the key-value store as its main machine", BANK);
-        assertRefused("Remove that setting", "extension." + COUNTER);
+        assertRefused("Remove that setting", COUNTER);
         run(QUEUE);
     }
 

@@ -33,7 +33,7 @@ final class DifferentMachinesTest {
     private static final byte[] FOR_MAIN = {1};
     private static final byte[] FOR_QUEUE = MachineAddress.put("queue", FOR_MAIN);
 
-    private ServerHarness server = ServerHarness.with(Map.of("raft.verify.interval", "0"));
+    private ServerHarness server = ServerHarness.with(Map.of("raft.verify.interval", "0", ServerHarness.NAMED, "on"));
     private final TestProbe<ClientReply> client = server.kit().createTestProbe();
 
     @BeforeEach

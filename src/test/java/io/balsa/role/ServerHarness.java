@@ -84,6 +84,9 @@ final class ServerHarness implements AutoCloseable {
     /** Marks a server that also runs a state machine with this name. */
     static final String QUEUE = "queue";
 
+    /** Marks a server that accepts the names of state machines, but has only the main one. */
+    static final String NAMED = "named";
+
     private final AtomicLong nanos = new AtomicLong();
     private final Map<NodeId, TestProbe<RaftMessage>> peers = new ConcurrentSkipListMap<>();
     private final SimDisk disk = new SimDisk();
@@ -100,6 +103,7 @@ final class ServerHarness implements AutoCloseable {
     private final boolean demandsPasses;
     private final boolean hasKeyValues;
     private final boolean hasQueue;
+    private final boolean acceptsNames;
     private volatile boolean proven;
     private ActorRef<RaftMessage> server;
     private NodeView view;
@@ -119,6 +123,7 @@ final class ServerHarness implements AutoCloseable {
         demandsPasses = own.remove(DEMANDS_PASSES) != null;
         hasKeyValues = own.remove(KEY_VALUES) != null;
         hasQueue = own.remove(QUEUE) != null;
+        acceptsNames = own.remove(NAMED) != null;
         proven = demandsPasses;
         silent.addAll(List.of(silentOnes));
         Map<String, Object> settings = new TreeMap<>(own);
@@ -149,7 +154,9 @@ final class ServerHarness implements AutoCloseable {
                 this::link,
                 nanos::get,
                 new SplittableRandom(1),
-                hasQueue ? NamedMachines.of(main).with(QUEUE, new HeldMachine()) : main,
+                hasQueue
+                        ? NamedMachines.of(main).with(QUEUE, new HeldMachine())
+                        : acceptsNames ? NamedMachines.of(main) : main,
                 view,
                 inspection -> {},
                 Trace.NONE,

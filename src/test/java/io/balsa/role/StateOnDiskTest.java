@@ -11,6 +11,7 @@ import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.FormatLevel;
 import io.balsa.model.LogEntry;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
@@ -27,7 +28,6 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.Digests;
-import io.balsa.released.Levels;
 import io.balsa.storage.CorruptionException;
 import java.time.Duration;
 import java.util.List;
@@ -152,7 +152,7 @@ final class StateOnDiskTest {
         Configuration all = Configuration.of(members());
         TreeSet<NodeId> voter = new TreeSet<>(List.of(NodeId.of("n1")));
         Configuration learners = new Configuration(all.members(), voter, new TreeSet<>());
-        commit(server, new Payload.Reconfigure(learners.atFormatLevel(Levels.FOURTH)));
+        commit(server, new Payload.Reconfigure(learners.atFormatLevel(FormatLevel.NEWEST)));
 
         server.tell(damage());
 
@@ -224,13 +224,12 @@ final class StateOnDiskTest {
 
     private static void configure(ServerHarness follower) {
         for (NodeId peer : List.of(N2, N3)) {
-            follower.announceFormats(peer, new Hello.Formats(Levels.FOURTH, Levels.FOURTH));
             follower.announceReplica(peer, applied(0));
         }
         commit(
                 follower,
                 new Payload.Reconfigure(Configuration.of(members())
-                        .atFormatLevel(Levels.FOURTH)
+                        .atFormatLevel(FormatLevel.NEWEST)
                         .with(Decisions.NONE.withDiskQuota(new DiskQuota(0, true)))));
     }
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ActorsAndStreamsIT {
     private static final String SETTINGS = """
             raft {
-              extension.state-machine = "io.balsa.it.fixture.CountingMachine"
+              state-machine = "io.balsa.it.fixture.CountingMachine"
               subscription { max = 2, window = 64 KiB, timeout = 10 m }
               storage { segment-size = 2 MiB, tail-size = 2 MiB }
               snapshot { retain-size = 1 KiB, retain-entries = 1, keep = 1 }

@@ -2,7 +2,6 @@ package io.balsa.it.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.RefusedException;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
@@ -69,16 +68,10 @@ final class LeaseOutageIT {
     void theTrialSaysSoBeforeAnyLeaseIsUsed() throws Exception {
         try (LogLines log = new LogLines(BalsaLease.class);
                 PekkoApplications applications = new PekkoApplications(folder, 3, SETTINGS)) {
-            Balsa balsa = Balsa.get(applications.start(0));
+            Balsa.get(applications.start(0));
             log.await("no majority of raft.peers has answered");
 
             applications.start(1);
-            Waiting.await(
-                    "the third node is missed",
-                    () -> Waiting.join(balsa.tryLease()
-                            .handle((done, failure) -> failure.getCause().getCause() instanceof RefusedException)));
-
-            applications.start(2);
             log.await("leases work");
         }
     }

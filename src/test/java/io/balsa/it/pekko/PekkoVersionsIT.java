@@ -267,7 +267,7 @@ final class PekkoVersionsIT {
         return ConfigFactory.parseString("""
                         raft {
                           cluster-id = shop, node-id = n, data-dir = data, warmup = off
-                          extension.state-machine = "io.balsa.it.fixture.CountingMachine"
+                          state-machine = "io.balsa.it.fixture.CountingMachine"
                         }
                         """)
                 .withFallback(ConfigFactory.parseMap(Map.of(

@@ -120,17 +120,13 @@ final class SubscriberOutagesIT {
         }
     }
 
-    /** A new cluster refuses requests for named machines until each node has run. */
     @Test
-    void aSubscriberWaitsForTheLastNodeOfANewCluster() throws Exception {
+    void aSubscriberWaitsForAMajorityOfANewCluster() throws Exception {
         String named = "raft.machines.board = \"" + Board.Emitting.class.getName() + "\"";
-        try (PekkoApplications applications = new PekkoApplications(folder, 3, named);
-                LogLines log = new LogLines(Balsa.class)) {
+        try (PekkoApplications applications = new PekkoApplications(folder, 3, named)) {
             Balsa balsa = Balsa.get(applications.start(0));
             balsa.machine("board").tell(new SubscribeToEvents<>("view", Pinned.class, subscriber.getRef()));
             applications.start(1);
-            log.await("has never run");
-            applications.start(2);
             TypedClient board = TypedClient.of(balsa.connection().machine("board"));
             Waiting.await(
                     "the reader",
