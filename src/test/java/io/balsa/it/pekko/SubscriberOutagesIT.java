@@ -120,13 +120,17 @@ final class SubscriberOutagesIT {
         }
     }
 
+    /** A new cluster runs the first version, which has no events, until each node has reported the second. */
     @Test
-    void aSubscriberWaitsForAMajorityOfANewCluster() throws Exception {
+    void aSubscriberWaitsForTheLastNodeOfANewCluster() throws Exception {
         String named = "raft.machines.board = \"" + Board.Emitting.class.getName() + "\"";
-        try (PekkoApplications applications = new PekkoApplications(folder, 3, named)) {
+        try (PekkoApplications applications = new PekkoApplications(folder, 3, named);
+                LogLines log = new LogLines(Balsa.class)) {
             Balsa balsa = Balsa.get(applications.start(0));
             balsa.machine("board").tell(new SubscribeToEvents<>("view", Pinned.class, subscriber.getRef()));
             applications.start(1);
+            log.await("waits for the end of an upgrade");
+            applications.start(2);
             TypedClient board = TypedClient.of(balsa.connection().machine("board"));
             Waiting.await(
                     "the reader",
