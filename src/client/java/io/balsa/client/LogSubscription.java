@@ -119,6 +119,9 @@ public final class LogSubscription implements AutoCloseable {
      */
     public CompletionStage<List<LogEntry>> next(Duration wait) {
         Objects.requireNonNull(wait, "wait");
+        if (connection.isClosed()) {
+            end(connection.runtime().closedReason()); // one that has failed before no longer listens for this
+        }
         CompletableFuture<List<LogEntry>> fresh = connection.runtime().newStage();
         if (replaceStage(fresh)) {
             read();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.client.delivery.PollInterval;
 import io.balsa.config.ClientSettings;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -197,6 +198,22 @@ final class SubscriptionTest {
 
         assertClosed(next, "the client is closed");
         assertThat(requests.receiveMessage().from()).isZero();
+    }
+
+    @Test
+    void aClosedClientGivesNoEntriesAlthoughTheSubscriptionHasEndedFirst() throws Exception {
+        Connection share = connection.runtime().share();
+        LogSubscription log = share.subscribe(3);
+        deliver(subscribedFrom(3), server, 3, 4);
+        Waiting.await("the entries", () -> log.generation().isPresent());
+        KIT.stop(client);
+
+        share.close();
+
+        assertThat(log.next(LIMIT))
+                .failsWithin(LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(UnavailableException.class);
     }
 
     @Test
