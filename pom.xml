@@ -25,8 +25,8 @@
   <!-- The modules that are published. Those with tests are in the profile checks. -->
   <modules>
     <module>src/bom</module>
-    <module>src/core</module>
     <module>src/client</module>
+    <module>src/core</module>
     <module>src/rocksdb</module>
     <module>src/server</module>
     <module>src/pekko</module>

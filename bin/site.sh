@@ -31,7 +31,7 @@ mkdir -p $work
 src/build/maven.sh "$@" -Dmaven.test.skip -pl src/pekko,src/persistence,src/spring,src/testkit -am compile dependency:build-classpath \
     '-Dmdep.outputFile=${project.build.directory}/libraries' || fail "the build has failed" "run it by itself: mvn compile"
 classes=
-for module in core pekko persistence spring testkit; do
+for module in client core pekko persistence spring testkit; do
     classes=$classes${classes:+:}target/$module/classes:$(cat target/$module/libraries)
 done
 

@@ -1,8 +1,8 @@
 # Sourced by bin/test.sh in the root of the tree. Compiles the sources that are newer than Maven's classes into
 # target/changed, and sets classes and distribution. Maven's classes stay as they are, so its next build misses no change.
 # shellcheck shell=sh disable=SC2034,SC2044,SC2046,SC2086,SC2154,SC3013
-modules='server core pekko persistence rocksdb testkit'
-sources="src/client/java $(printf 'src/%s/java ' $modules) src/test/java"
+modules='server core client pekko persistence rocksdb testkit'
+sources="$(printf 'src/%s/java ' $modules) src/test/java"
 changed=$home/target/changed
 libraries=target/tests/libraries
 balsa_version=$(src/build/version.sh)
@@ -17,7 +17,6 @@ locate() {
     name=${name%.java}
     case $module in
         test/*) built=target/tests/test-classes/$name recompiled=$changed/test-classes/$name ;;
-        client/*) built=target/core/classes/$name recompiled=$changed/classes/$name ;;
         *) built=target/${module%%/*}/classes/$name recompiled=$changed/classes/$name ;;
     esac
 }
@@ -89,7 +88,7 @@ has_removed_sources() {
 is_built() {
     [ -f $libraries ] && [ -f "$distribution.tar.gz" ] && ! has_removed_sources &&
         [ -z "$(find pom.xml src -name pom.xml -newer $libraries)" ] &&
-        [ -z "$(find target/core/classes target/rocksdb/classes target/server/classes -name '*.class' \
+        [ -z "$(find target/client/classes target/core/classes target/rocksdb/classes target/server/classes -name '*.class' \
             \( -newer $libraries -o -newer "$distribution.tar.gz" \))" ] &&
         [ "$(stale_sources | wc -l)" -le $most_files ]
 }
@@ -103,7 +102,7 @@ fi
 cp -Ru src/test/resources/. target/tests/test-classes
 classes=$changed/test-classes:$changed/classes:$home/target/tests/test-classes
 for module in $modules; do
-    cp -Ru src/$module/resources/. target/$module/classes
+    [ ! -d src/$module/resources ] || cp -Ru src/$module/resources/. target/$module/classes
     classes=$classes:$home/target/$module/classes
 done
 classes=$classes:$(cat $libraries)

@@ -64,6 +64,10 @@
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>true</useProjectArtifact>
       <scope>runtime</scope>
+      <!-- The jar of the core has its classes. -->
+      <excludes>
+        <exclude>io.balsa:balsa-client</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
     </dependencySet>
   </dependencySets>

@@ -20,8 +20,6 @@
     <api.skip>false</api.skip>
     <!-- Jackson's modules, and the packages whose classes lack the mark in the last release. -->
     <api.internal>io.balsa.shaded;io.balsa.client.link;io.balsa.threads;io.balsa.tls</api.internal>
-    <!-- The same sources are checked as part of balsa-core. -->
-    <linter>-Xdiags:compact</linter>
     <!-- Pekko's minor version: a program may have both, and Jackson's module for Scala refuses any other. -->
     <jackson.version>2.21.9</jackson.version>
     <!-- The oldest Jackson that a program may bring. -->
@@ -40,7 +38,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- A program gets five jars: this one, Typesafe Config, and three of Jackson. ClientModuleTest guards the border. -->
+  <!-- A program gets five jars: this one, Typesafe Config, and three of Jackson. -->
   <dependencies>
     <dependency>
       <groupId>com.typesafe</groupId>
@@ -91,25 +89,11 @@
       <artifactId>bcprov-jdk18on</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- For AdminRequest.Members alone: released methods take it, and the interface around it needs Pekko. -->
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>balsa-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <directory>${build.folder}/client</directory>
     <sourceDirectory>java</sourceDirectory>
-    <resources>
-      <resource>
-        <directory>${build.folder}/core/classes</directory>
-        <includes>
-          <include>io/balsa/protocol/AdminRequest$Members.class</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
       <!-- Otherwise a second build would copy the two modules into a jar that has them. -->
       <plugin>

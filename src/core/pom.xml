@@ -24,6 +24,17 @@
 
   <!-- Programs that embed a node bring their own logging backend and HTTP server. -->
   <dependencies>
+    <!-- The jar has a copy of it, and the published POM does not name it (decision 43). Pekko brings its libraries. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-client</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-typed_${scala.binary.version}</artifactId>
@@ -68,21 +79,45 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The jar has the classes of balsa-client too, so that no package is split between two jars (decisions.md). -->
+      <!-- Otherwise a second build would copy the client into a jar that has it. -->
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.9.1</version>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <id>client</id>
             <goals>
-              <goal>add-source</goal>
+              <goal>shade</goal>
             </goals>
             <configuration>
-              <sources>
-                <source>../client/java</source>
-              </sources>
+              <dependencyReducedPomLocation>${project.build.directory}/published.pom</dependencyReducedPomLocation>
+              <artifactSet>
+                <includes>
+                  <include>io.balsa:balsa-client</include>
+                </includes>
+              </artifactSet>
+              <!-- Pekko brings Jackson's modules, so the core uses those instead of the client's copies. -->
+              <filters>
+                <filter>
+                  <artifact>io.balsa:balsa-client</artifact>
+                  <excludes>
+                    <exclude>META-INF/**</exclude>
+                    <exclude>io/balsa/shaded/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>io.balsa.shaded.jackson</pattern>
+                  <shadedPattern>com.fasterxml.jackson.datatype</shadedPattern>
+                </relocation>
+              </relocations>
             </configuration>
           </execution>
         </executions>
@@ -96,4 +131,34 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- After the compiler, so that only the jars of sources and Javadoc get the client's sources. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.9.1</version>
+            <executions>
+              <execution>
+                <id>client</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>../client/java</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -65,12 +65,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- These two are only built first, for the Maven repository in the distribution. -->
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>balsa-client</artifactId>
-      <scope>test</scope>
-    </dependency>
+    <!-- It is only built first, for the Maven repository in the distribution. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-testkit</artifactId>
@@ -262,8 +257,9 @@
                     <property name="group" value="${project.build.directory}/docs/repository/io/balsa"/>
                     <delete dir="${group}"/>
                     <copy file="${root}/pom.xml" tofile="${group}/balsa-parent/${project.version}/balsa-parent-${project.version}.pom"/>
+                    <copy file="${build.folder}/core/published.pom" tofile="${group}/balsa-core/${project.version}/balsa-core-${project.version}.pom"/>
                     <copy todir="${group}">
-                      <fileset dir="${root}/src" includes="bom/pom.xml client/pom.xml core/pom.xml pekko/pom.xml persistence/pom.xml rocksdb/pom.xml testkit/pom.xml"/>
+                      <fileset dir="${root}/src" includes="bom/pom.xml client/pom.xml pekko/pom.xml persistence/pom.xml rocksdb/pom.xml testkit/pom.xml"/>
                       <regexpmapper from="^(\w+)/" to="balsa-\1/${project.version}/balsa-\1-${project.version}.pom" handledirsep="true"/>
                     </copy>
                     <copy todir="${group}">

@@ -93,20 +93,7 @@
       <artifactId>balsa-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These two only so that their jars are built first, with those that they depend on. -->
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>balsa-client</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
+    <!-- Only so that its jar is built first, with those that it depends on. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-persistence_3</artifactId>
@@ -502,6 +489,7 @@
                       </executiondata>
                       <structure name="Balsa">
                         <classfiles>
+                          <fileset dir="${build.folder}/client/classes"/>
                           <fileset dir="${build.folder}/core/classes"/>
                           <fileset dir="${build.folder}/rocksdb/classes"/>
                           <fileset dir="${build.folder}/persistence/classes"/>

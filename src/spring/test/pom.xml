@@ -53,14 +53,6 @@
       <artifactId>balsa-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only so that its jar is built first. -->
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>balsa-client</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-    </dependency>
     <!-- The HTTP server of the nodes that a client connects to. -->
     <dependency>
       <groupId>io.balsa</groupId>
@@ -188,7 +180,6 @@
               <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
               <argLine>${test.jvm}</argLine>
               <systemPropertyVariables>
-                <!-- Not on the class path, where balsa-core has the same classes. -->
                 <client.jar>${build.folder}/client/balsa-client-${project.version}.jar</client.jar>
               </systemPropertyVariables>
               <redirectTestOutputToFile>true</redirectTestOutputToFile>

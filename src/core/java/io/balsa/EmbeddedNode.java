@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
 import io.balsa.client.delivery.InFlightRequests;
-import io.balsa.client.link.LocalFirstDialer;
+import io.balsa.client.dialer.LocalFirstDialer;
 import io.balsa.config.NodeConfig;
 import io.balsa.node.EventSubscriber;
 import io.balsa.node.Guardian;

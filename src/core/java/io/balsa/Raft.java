@@ -31,7 +31,7 @@ import io.balsa.startup.ListeningAddress;
 import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.QueuedLogger;
-import io.balsa.tls.SharedSecret;
+import io.balsa.tls.keys.SharedSecret;
 import io.balsa.trace.RaftEvent;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,10 +12,10 @@
  * <p>The sources have nine modules. Packages are below {@code io.balsa}:
  *
  * <pre>
- * src/client    the client API and its HTTP transport, without Pekko: client, coordination, and the value classes that
- *               they need. The core's jar has these classes too; config.JarVersions refuses a mix of two versions
- * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages model,
- *               protocol, role, startup, journal, storage, store, machine, client, config, tls, transport, threads,
+ * src/client    the client API and its HTTP transport, without Pekko: client, coordination, model, threads, and what
+ *               they need. The core's jar has these classes too; platform.JarVersions refuses a mix of versions
+ * src/core      consensus, log, host of the state machine, client actor, and {@link io.balsa.Raft}; packages protocol,
+ *               role, startup, journal, storage, store, machine, client, config, tls, transport, dispatch,
  *               platform, trace, measure, monitor, warmup, guard, node; typed (typed state machines); kv and lock
  *               (the built-in state machines); shard (several groups in one node)
  * src/rocksdb   the engine for state on disk (rocksdb); no other module has native code
@@ -126,7 +126,7 @@
  *                                               role.replica.Refill#onDamage
  *   deleted data leaves all files               role.replica.Purge; storage.LogPurge; client.GroupPurge
  *   a query runs on another thread              machine.query.BackgroundQueries
- *   the key-value store moves to disk or back   kv.Placement; role.replica.Quotas says which quota applies
+ *   the key-value store moves to disk or back   kv.KvPlacement; role.replica.Quotas says which quota applies
  *
  * Clients and state machines
  *   a command is queued, sent and answered      client.RequestQueue, client.ClientActor; on the server,
@@ -154,7 +154,7 @@
  *   a date in foreign JSON is understood        show.machine.JsonMeanings asks; typed.json.ForeignValues has the rules
  *   a timer fires, or a command is stashed      typed.effect has the overview; typed.effect.EffectStep
  *   a reader gets events                        typed.EventSubscription asks, typed.effect.KeptEvents answers
- *   an event is unwanted, or has no result      typed.WantedEvents, typed.GroupEvents; typed.effect.Events#pass
+ *   an event is unwanted, or has no result      typed.WantedEvents, typed.GroupEvents; typed.effect.EventLog#pass
  *   a type is checked by a round trip           typed.json.TypeTrial, typed.StateReadBack, machine.version.ReplayCheck
  *   a command finds its named state machine     machine.HostedMachines, model.MachineAddress
  *   what a state machine can do                 machine.HostedMachine
@@ -167,8 +167,8 @@
  *   a key expires                               kv.Expiries; role.replica.LeaderUpkeep#keepTime, when no client writes
  *   a lock is granted with its fence, or lost   lock.LockTable; client.KeptSession renews, and tells the holder of a
  *                                               loss
- *   a release overtakes other work              lock.LockProtocol names the commands, protocol.Urgency recognizes them;
- *                                               in a client, client.delivery.UrgentRequests
+ *   a release overtakes other work              lock.protocol.LockProtocol names the commands, protocol.Urgency
+ *                                               recognizes them; in a client, client.delivery.UrgentRequests
  *   a program waits for a lock                  coordination.Acquisition; coordination.Operation makes a blocking call
  *                                               or a stage from it
  *   an actor sends a command, or gets events    pekko.MachineRequests; pekko.EventSubscriptionActor
@@ -184,9 +184,9 @@
  *   which threads exist, and what runs on them  the table in src/site/markdown/architecture.md#threads
  *   a program's code is called                  client.CallbackThread (stages), coordination.Listeners (listeners)
  *   the client's clock, timers and retries      client.Timers, over a threads.ClientEnvironment
- *   TLS identity: a certificate names a node    tls.CertificateIdentity reads the name,
+ *   TLS identity: a certificate names a node    tls.keys.CertificateIdentity reads the name,
  *                                               tls.VerifiedAddresses#verify binds it to an address
- *   a shared secret becomes certificates        tls.SharedSecret reads it, tls.SecretAuthority derives the authority
+ *   a shared secret becomes certificates        tls.keys.SharedSecret reads it, for tls.keys.SecretAuthority
  *   a peer's message is refused                 role.admission.PeerAdmission: other cluster, other data folder, or
  *                                               forged sender
  *   bin/node.sh runs a user's state machine     launcher.NodeMachines; show.machine.JsonClient sends it JSON

@@ -5,7 +5,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.model.PeerAddress;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class Admin {
                 new ConnectionNodeAdmin(runtime.direct()),
                 () -> runtime.survey(TIMEOUTS),
                 connection.timeout(),
-                runtime.direct().runtime().timers()));
+                runtime.timers()));
     }
 
     /** Asks all members for their status. Fails only when none of them answers. */
@@ -209,8 +209,8 @@ public final class Admin {
 
     private <T> CompletionStage<T> begin(Supplier<CompletionStage<T>> request) {
         return connection
-                .runtime()
-                .beginForProgram(() -> request.get()
+                .callbacks()
+                .begin(() -> request.get()
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                                 Waits.causeOf(failure) instanceof AdminFailure own ? own.forProgram() : failure)));
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * <p>When one callback keeps others waiting for a second, another thread takes over, and the log shows where the first
  * one stands.
  */
-final class CallbackThread {
+final class CallbackThread implements Callbacks {
     private static final Log LOG = new Log(Connection.class);
     private static final ThreadLocal<CallbackThread> CURRENT = new ThreadLocal<>();
 
@@ -191,22 +192,39 @@ final class CallbackThread {
         this.maxBytes = maxBytes;
     }
 
-    /** Returns a stage that this thread completes as {@code stage} has completed. */
-    <T> CompletionStage<T> completing(CompletionStage<T> stage) {
+    @Override
+    public <T> CompletionStage<T> begin(Supplier<CompletionStage<T>> request) {
+        return isFull() ? busy() : completing(request.get());
+    }
+
+    private static <T> CompletionStage<T> busy() {
+        return CompletableFuture.failedFuture(new UnavailableException("busy: answers of more than"
+                + " raft.client.max-pending wait for their callbacks; submit less, or make the callbacks faster"));
+    }
+
+    @Override
+    public <T> CompletionStage<T> completing(CompletionStage<T> stage) {
+        if (stage.toCompletableFuture().isCompletedExceptionally()) {
+            return stage;
+        }
         Answer<T> answer = new Answer<>();
         stage.whenComplete(answer);
         return answer.future;
     }
 
     /** Runs an action on this thread, after the callbacks of the answers so far. */
-    void execute(Runnable action) {
+    @Override
+    public void execute(Runnable action) {
         Answer<Void> due = new Answer<>();
         Future<?> _ = due.future.thenRun(action);
         add(due);
     }
 
-    /** Submits a command, and returns a stage that this thread completes. */
-    CompletionStage<Applied> submit(RequestQueue queue, byte[] command) {
+    @Override
+    public CompletionStage<Applied> submit(RequestQueue queue, byte[] command) {
+        if (isFull()) {
+            return busy();
+        }
         Answer<Applied> answer = new Answer<>();
         answer.submitter = Thread.currentThread();
         queue.submit(command, answer);
@@ -214,16 +232,16 @@ final class CallbackThread {
         return answer.future;
     }
 
-    /** Returns a stage that the caller completes on this thread. */
-    <T> CompletableFuture<T> newStage() {
+    @Override
+    public <T> CompletableFuture<T> newStage() {
         return new Stage<>();
     }
 
-    /** Wraps a task for another thread, so that {@link #awaitCallbacks} waits until it has run. */
-    Runnable awaited(Runnable task) {
+    @Override
+    public void executeAlone(Runnable task) {
         Call call = new Call();
         calls.add(call);
-        return () -> {
+        environment.callbacks().execute(() -> {
             call.thread = Thread.currentThread();
             try {
                 task.run();
@@ -231,7 +249,7 @@ final class CallbackThread {
                 calls.remove(call);
                 call.returned.complete(null);
             }
-        };
+        });
     }
 
     /** A call of the program's code on a thread of its own, which is null until it has begun. */
@@ -245,15 +263,13 @@ final class CallbackThread {
         return waitingBytes > maxBytes;
     }
 
-    boolean isCurrentThread() {
+    @Override
+    public boolean isCurrentThread() {
         return CURRENT.get() == this;
     }
 
-    /**
-     * Waits until the callbacks of all answers so far, and all awaited calls, have returned. If the caller is
-     * itself one of them, it does not wait for itself.
-     */
-    void awaitCallbacks(Duration limit) {
+    @Override
+    public void await(Duration limit) {
         Stream<CompletionStage<?>> answers = isCurrentThread() ? Stream.empty() : Stream.of(drained(MOST_HOPS));
         Stream<CompletableFuture<Void>> subscribers = calls.stream()
                 .filter(call -> call.thread != Thread.currentThread())

@@ -1,5 +1,8 @@
 package io.balsa.client;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import io.balsa.threads.OwnThreads;
 import com.typesafe.config.Config;
 import io.balsa.Applied;
 import io.balsa.Consistency;
@@ -7,7 +10,6 @@ import io.balsa.InternalApi;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.SingleRequest;
 import io.balsa.config.HttpClientSettings;
-import io.balsa.config.JarVersions;
 import io.balsa.config.ModulePath;
 import io.balsa.config.ProcessSettings;
 import io.balsa.protocol.Target;
@@ -32,15 +34,20 @@ import java.util.concurrent.CompletionStage;
  *       {@code pekko.remote.artery.canonical.hostname}, and a free port.
  * </ul>
  *
- * <p>A program may have both jars. If their versions differ, {@code open} throws an {@link IllegalStateException}.
+ * <p>A program may have both jars, in the same version.
  */
 public final class Connection implements BalsaClient, AutoCloseable {
-    private final ConnectionRuntime runtime;
-    private final Transport transport;
+    private static final Duration CALLBACKS_TIMEOUT = Duration.ofSeconds(2);
 
-    Connection(ConnectionRuntime runtime) {
+    private final ConnectionRuntime runtime;
+    private final Callbacks callbacks;
+    private final Timers timers;
+    private final Map<String, PerShard<Connection>> sets = new ConcurrentHashMap<>();
+
+    Connection(ConnectionRuntime runtime, Callbacks callbacks) {
         this.runtime = runtime;
-        this.transport = runtime.transport();
+        this.callbacks = callbacks;
+        this.timers = new Timers(runtime.environment(), runtime.lifetime(), callbacks);
     }
 
     /**
@@ -56,7 +63,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * @throws IllegalArgumentException when there is none, or an address has none of these forms
      */
     public static Connection open(String... nodes) {
-        JarVersions.requireEqual();
         if (nodes.length == 0) {
             throw new IllegalArgumentException("no node is given: name at least one, such as \"127.0.0.1:7051\"");
         }
@@ -77,7 +83,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * @throws io.balsa.config.BadConfigException listing all problems
      */
     public static Connection open(Config config) {
-        JarVersions.requireEqual();
         Config complete = ProcessSettings.real().complete(config);
         if (!HttpClientSettings.hasEndpoints(complete)) {
             return Transport.Actors.find().open(complete);
@@ -97,7 +102,6 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * @param configuration {@code raft.client} has the settings of the client; only defaults are added
      */
     public static Connection open(List<String> endpoints, Target target, Config configuration) {
-        JarVersions.requireEqual();
         if (!HttpClientSettings.hasHttp(endpoints)) {
             return Transport.Actors.find().open(endpoints, target, configuration);
         }
@@ -107,7 +111,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     @Override
     public CompletionStage<Applied> submit(byte[] command) {
-        return runtime.submitForProgram(command);
+        return callbacks.submit(runtime.requestQueue(), command);
     }
 
     /**
@@ -119,13 +123,12 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * @param sequence starting at 1
      */
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
-        Objects.requireNonNull(command, "command");
-        return runtime.sendChange(answer -> transport.send(SingleRequest.submit(session, sequence, command), answer));
+        return callbacks.begin(() -> runtime.submit(session, sequence, command));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
-        return runtime.beginForProgram(() -> runtime.requestQueue().read(query, consistency));
+        return callbacks.begin(() -> runtime.requestQueue().read(query, consistency));
     }
 
     @Override
@@ -135,14 +138,12 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     /** Queries the state machine, with options that {@link Consistency} does not have. */
     public CompletionStage<Applied> read(byte[] query, Freshness freshness) {
-        return runtime.beginForProgram(() -> runtime.requestQueue().read(query, freshness));
+        return callbacks.begin(() -> runtime.requestQueue().read(query, freshness));
     }
 
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
-        Objects.requireNonNull(query, "query");
-        Objects.requireNonNull(wait, "wait");
-        return runtime.sendHarmless(answer -> transport.await(query, Consistency.LINEARIZABLE, wait, answer));
+        return callbacks.begin(() -> runtime.await(query, wait));
     }
 
     @Override
@@ -160,7 +161,30 @@ public final class Connection implements BalsaClient, AutoCloseable {
      * {@link UnavailableException} if the cluster has not placed such a set within {@code raft.client.timeout}.
      */
     public CompletionStage<Shards> shards(String set) {
-        return runtime.shards(Objects.requireNonNull(set, "set"));
+        Objects.requireNonNull(set, "set");
+        return callbacks.begin(() -> runtime.shards(set)
+                .thenApply(all -> all.through(shard -> shard.with(runtime.adopt(shard.runtime)))));
+    }
+
+    /** Returns the connections to the shards of a set, whose stages complete where those of this one do. */
+    @InternalApi
+    public CompletionStage<PerShard<Connection>> connectionsOf(String set) {
+        return shards(set)
+                .thenApply(found ->
+                        sets.computeIfAbsent(set, first -> found.connections().map(shard -> with(shard.runtime))));
+    }
+
+    /**
+     * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s, its
+     * subscriptions, and all else that waits. Only its ordinary commands and queries under way go on.
+     */
+    @InternalApi
+    public Connection share() {
+        return with(runtime.share());
+    }
+
+    private Connection with(ConnectionRuntime other) {
+        return other == runtime ? this : new Connection(other, callbacks);
     }
 
     @Override
@@ -170,34 +194,13 @@ public final class Connection implements BalsaClient, AutoCloseable {
 
     /** Opens a session for {@link #submit(long, long, byte[])}. */
     public CompletionStage<Long> openSession() {
-        return runtime.sendHarmless(answer -> transport.send(SingleRequest.openSession(), answer));
-    }
-
-    /**
-     * Opens a session for {@link #submit(long, long, byte[])} that expires when no command has used it for the given
-     * time. Anything that a state machine holds for the session is then released. A {@link KeptSession} does the same
-     * and keeps the session alive.
-     *
-     * @param timeToLive the cluster shortens it to its {@code raft.session.expire-after}
-     * @return the session, and how long it lives.
-     */
-    @InternalApi
-    public CompletionStage<ClientReply.SessionOpened> openSession(Duration timeToLive) {
-        return runtime.beginForProgram(() -> runtime.<ClientReply.SessionOpened>sendDirect(
-                        answer -> transport.openKept(timeToLive, answer))
-                .thenApply(opened -> {
-                    if (opened.expireAfterMillis().isEmpty()) {
-                        closeSession(opened.session()); // it would live as long as sessions can
-                        throw RefusedException.withoutNamedMachines();
-                    }
-                    return opened;
-                }));
+        return callbacks.begin(
+() -> runtime.sendHarmless(answer -> runtime.transport().send(SingleRequest.openSession(), answer)));
     }
 
     /** Closes a session. Succeeds even if there is no such session. */
     public CompletionStage<Void> closeSession(long session) {
-        return runtime.<Long>sendChange(answer -> transport.closeSession(session, answer))
-                .thenAccept(closed -> {});
+        return callbacks.begin(() -> runtime.closeSession(session));
     }
 
     /**
@@ -209,6 +212,20 @@ public final class Connection implements BalsaClient, AutoCloseable {
     @Override
     public void close() {
         runtime.close();
+        if (callbacks instanceof CallbackThread) {
+            awaitCallbacks(timers.deadline(CALLBACKS_TIMEOUT));
+        }
+    }
+
+    /** Follows the last answers: from the threads that pass them on, over the timer, to the callbacks. */
+    private void awaitCallbacks(long deadline) {
+        List<Connection> shards = runtime.openShards();
+        runtime.lifetime().awaitDeliveries(timers.left(deadline));
+        shards.forEach(shard -> shard.runtime.pending().awaitDeliveries(timers.left(deadline)));
+        runtime.environment().awaitTimer(timers.left(deadline)); // an action that has begun fails its stage by itself
+        callbacks.await(timers.left(deadline));
+        shards.forEach(shard -> shard.callbacks.await(timers.left(deadline)));
+        OwnThreads.endIdle();
     }
 
     /** Returns whether this client was closed or has failed, so that it will never answer again. */
@@ -221,7 +238,19 @@ public final class Connection implements BalsaClient, AutoCloseable {
         return runtime.requestQueue().settings().timeout();
     }
 
-    /** Returns what Balsa's own code needs of this connection. */
+    /** Returns where the stages of this connection complete. */
+    @InternalApi
+    public Callbacks callbacks() {
+        return callbacks;
+    }
+
+    /** Returns the timers that end with this connection. Their actions run where its stages complete. */
+    @InternalApi
+    public Timers timers() {
+        return timers;
+    }
+
+    /** Returns the client behind this connection, for Balsa's own code. */
     @InternalApi
     public ConnectionRuntime runtime() {
         return runtime;

@@ -4,7 +4,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.Plain;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -67,11 +67,12 @@ record ConnectionNodeAdmin(Connection connection, Optional<String> shard) implem
     public <T extends AdminReply> CompletionStage<T> ask(String address, AdminQuestion question, Class<T> kind) {
         String node = PeerAddress.checked(address);
         AdminQuestion addressed = shard.isPresent() ? new AdminQuestion.OfGroup(shard.get(), question) : question;
+        ConnectionRuntime runtime = connection.runtime();
         Consumer<OutcomeFuture<T>> send =
-                answer -> connection.runtime().transport().ask(node, addressed, expecting(kind, node, answer));
-        return question.isRepeatable()
-                ? connection.runtime().sendHarmless(send)
-                : connection.runtime().sendChange(send);
+                answer -> runtime.transport().ask(node, addressed, expecting(kind, node, answer));
+        return connection
+                .callbacks()
+                .begin(() -> question.isRepeatable() ? runtime.sendHarmless(send) : runtime.sendChange(send));
     }
 
     /** Passes an outcome on, unless the node has answered with another kind of reply. */

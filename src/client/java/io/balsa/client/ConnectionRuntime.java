@@ -1,215 +1,171 @@
 package io.balsa.client;
 
 import io.balsa.Applied;
+import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
+import io.balsa.client.delivery.SingleRequest;
 import io.balsa.config.ClientSettings;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import io.balsa.protocol.reply.ClientReply.SessionOpened;
 import io.balsa.threads.ClientEnvironment;
-import io.balsa.threads.OwnThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * The internals of a {@link Connection}, for Balsa's own code. A runtime decides two things: which thread completes the
- * stages of its connection, and what ends when that connection is closed. Several connections may use one client, each
- * with a runtime that decides differently.
- *
- * <p>The methods named {@code send…} pass a request to the transport. Those named {@code …ForProgram} return a stage or
- * a connection whose callbacks run on the {@link CallbackThread}, where the program's code may block.
+ * The client of one Raft group, as Balsa's own code uses it. All its stages and timers complete on the client's own
+ * threads, so no code of a program may depend on them. A {@link Connection} adds the {@link Callbacks} for that.
  */
 @InternalApi
 public final class ConnectionRuntime {
-    private static final Duration CALLBACKS_TIMEOUT = Duration.ofSeconds(2);
-
-    private final RequestQueue requestQueue;
-    private final PendingFutures futures;
     private final Transport transport;
+    private final RequestQueue requestQueue;
+    private final PendingFutures pending;
 
-    /** Present in a connection from {@link #share}. It holds what ends when that connection is closed. */
-    private final Optional<PendingFutures> shared;
-
-    /** Empty when stages complete on the client's own thread. */
-    private final Optional<CallbackThread> callbacks;
+    /** The sessions, subscriptions and timers that end at {@link #close}. It is {@code pending}, except in a share. */
+    private final PendingFutures lifetime;
 
     private final ShardConnections shards;
     private final Timers timers;
-    private final Connection connection;
     private final Connection direct;
-    private final Map<String, PerShard<Connection>> sets = new ConcurrentHashMap<>();
 
-    private ConnectionRuntime(
-            RequestQueue requestQueue,
-            PendingFutures futures,
-            Transport transport,
-            Optional<PendingFutures> shared,
-            Optional<CallbackThread> callbacks,
-            ShardConnections shards) {
-        this.requestQueue = requestQueue;
-        this.futures = futures;
+    /** Creates the runtime of a client that the caller stops. */
+    ConnectionRuntime(Transport transport, RequestQueue requestQueue) {
         this.transport = transport;
-        this.shared = shared;
-        this.callbacks = callbacks;
-        this.shards = shards;
-        this.timers = new Timers(
-                environment(),
-                lifetime(),
-                callbacks.<Executor>map(thread -> thread::execute).orElse(Runnable::run));
-        this.connection = new Connection(this);
-        this.direct = callbacks.isEmpty() ? connection : newConnection(shared, Optional.empty());
+        this.requestQueue = requestQueue;
+        this.pending = new PendingFutures();
+        this.lifetime = pending;
+        this.shards = new ShardConnections(this);
+        this.timers = new Timers(environment(), lifetime, Runnable::run);
+        this.direct = new Connection(this, new DirectCallbacks(environment()));
+    }
+
+    private ConnectionRuntime(ConnectionRuntime client, PendingFutures lifetime) {
+        this.transport = client.transport;
+        this.requestQueue = client.requestQueue;
+        this.pending = client.pending;
+        this.lifetime = lifetime;
+        this.shards = client.shards;
+        this.timers = new Timers(environment(), lifetime, Runnable::run);
+        this.direct = new Connection(this, new DirectCallbacks(environment()));
     }
 
     /** Returns a connection for a program. Its requests fail when the transport ends. */
     static Connection owning(Transport transport, RequestQueue requestQueue) {
-        Connection connection = borrowing(transport, requestQueue).runtime().forProgram();
-        transport.ended().thenRun(connection.runtime()::endRequests);
-        connection.runtime().shards.endIfOwnSetIsRemoved(connection.runtime());
-        return connection;
+        ConnectionRuntime runtime = new ConnectionRuntime(transport, requestQueue);
+        transport.ended().thenRun(runtime::endRequests);
+        runtime.shards.endIfOwnSetIsRemoved();
+        return runtime.forProgram();
     }
 
-    /** Returns a connection over a client that the caller stops. Its stages complete on the client's thread. */
-    static Connection borrowing(Transport transport, RequestQueue requestQueue) {
-        return new ConnectionRuntime(
-                        requestQueue,
-                        new PendingFutures(),
-                        transport,
-                        Optional.empty(),
-                        Optional.empty(),
-                        new ShardConnections(requestQueue.environment()))
-                .connection;
-    }
-
-    private Connection newConnection(Optional<PendingFutures> lifetime, Optional<CallbackThread> thread) {
-        return new ConnectionRuntime(requestQueue, futures, transport, lifetime, thread, shards).connection;
-    }
-
-    /** Returns a connection over the same client whose stages complete on a thread for the callbacks of a program. */
+    /** Returns a new connection whose stages complete on a thread for the callbacks of a program. */
     public Connection forProgram() {
         requestQueue.outages().logAs(shard().map(group -> "the shard " + group).orElse("the cluster"));
-        CallbackThread thread =
-                new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering(), environment());
-        return newConnection(shared, Optional.of(thread));
+        return new Connection(
+                this,
+                new CallbackThread(requestQueue.settings().maxPendingBytes(), requestQueue.gathering(), environment()));
     }
 
-    /**
-     * Returns this connection for Balsa's own code: its stages complete on the client's thread, whatever the callbacks
-     * of the program do. No code of the program may depend on them.
-     */
+    /** Returns the connection whose stages complete on the client's thread, for code that takes any client. */
     public Connection direct() {
         return direct;
     }
 
-    /**
-     * Returns a connection over the same client that can be closed by itself, which ends its {@link KeptSession}s, its
-     * subscriptions, and all else that waits. Only its ordinary commands and queries under way go on.
-     */
-    public Connection share() {
+    /** Implements {@link Connection#share}. */
+    ConnectionRuntime share() {
         PendingFutures own = new PendingFutures();
         Consumer<String> end = own::close;
-        own.addListener(reason -> futures.removeListener(end));
-        futures.addListener(end);
-        return newConnection(Optional.of(own), callbacks);
+        own.addListener(reason -> pending.removeListener(end));
+        pending.addListener(end);
+        return new ConnectionRuntime(this, own);
     }
 
-    /**
-     * Begins a request that completes on the client's thread, and returns a stage of it for the program. Refuses the
-     * request while too many answers wait for the callbacks of the program.
-     */
-    public <T> CompletionStage<T> beginForProgram(Supplier<CompletionStage<T>> request) {
-        if (callbacks.isPresent() && callbacks.get().isFull()) {
-            return CompletableFuture.failedFuture(new UnavailableException("busy: answers of more than"
-                    + " raft.client.max-pending wait for their callbacks; submit less, or make the callbacks faster"));
-        }
-        return stageForProgram(request.get());
+    /** Returns the runtime of one of this client's shards, so that what waits in it ends with this one. */
+    ConnectionRuntime adopt(ConnectionRuntime shard) {
+        return isShare() ? new ConnectionRuntime(shard, lifetime) : shard;
     }
 
-    /** Does the same for a command, with one future instead of three. */
-    CompletionStage<Applied> submitForProgram(byte[] command) {
-        return callbacks.isEmpty() || callbacks.get().isFull()
-                ? beginForProgram(() -> requestQueue().submit(command))
-                : callbacks.get().submit(requestQueue(), command);
-    }
-
-    /**
-     * Returns a stage that completes like this one, but on the thread for the program's callbacks. A stage that has
-     * already failed is returned as it is.
-     */
-    public <T> CompletionStage<T> stageForProgram(CompletionStage<T> stage) {
-        return callbacks.isEmpty() || stage.toCompletableFuture().isCompletedExceptionally()
-                ? stage
-                : callbacks.get().completing(stage);
+    private boolean isShare() {
+        return lifetime != pending;
     }
 
     public ClientEnvironment environment() {
         return requestQueue.environment();
     }
 
-    /** Returns the timers that end with this connection. Their actions run where its stages complete. */
+    /** Returns the timers that end with this runtime. Their actions must neither block nor run code of the program. */
     public Timers timers() {
         return timers;
     }
 
-    /** Runs callbacks of the program on a thread of their own. {@link Connection#close} waits for them too. */
-    public void executeAlone(Runnable task) {
-        Runnable awaited = callbacks.map(thread -> thread.awaited(task)).orElse(task);
-        environment().callbacks().execute(awaited);
+    /** Implements {@link Connection#submit(long, long, byte[])}. */
+    CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
+        Objects.requireNonNull(command, "command");
+        return sendChange(answer -> transport.send(SingleRequest.submit(session, sequence, command), answer));
     }
 
-    /** Returns whether the calling thread runs a callback of a stage of this connection. */
-    public boolean isInCallback() {
-        return callbacks.filter(CallbackThread::isCurrentThread).isPresent();
+    /** Implements {@link Connection#await}. */
+    CompletionStage<Applied> await(byte[] query, Duration wait) {
+        Objects.requireNonNull(query, "query");
+        Objects.requireNonNull(wait, "wait");
+        return sendHarmless(answer -> transport.await(query, Consistency.LINEARIZABLE, wait, answer));
     }
 
-    /** Implements {@link Connection#shards}. */
+    /**
+     * Opens a session that expires when no command has used it for the given time. A {@link KeptSession} does the same
+     * and keeps the session alive.
+     *
+     * @param timeToLive the cluster shortens it to its {@code raft.session.expire-after}
+     */
+    public CompletionStage<SessionOpened> openSession(Duration timeToLive) {
+        return this.<SessionOpened>sendHarmless(answer -> transport.openKept(timeToLive, answer))
+                .thenApply(opened -> {
+                    if (opened.expireAfterMillis().isEmpty()) {
+                        closeSession(opened.session()); // it would live as long as sessions can
+                        throw RefusedException.withoutNamedMachines();
+                    }
+                    return opened;
+                });
+    }
+
+    CompletionStage<Void> closeSession(long session) {
+        return this.<Long>sendChange(answer -> transport.closeSession(session, answer))
+                .thenAccept(closed -> {});
+    }
+
+    /** Returns the clients of a set, which end with this client and not with a share of it. */
     CompletionStage<Shards> shards(String set) {
-        return beginForProgram(() -> shards.open(direct.runtime(), set, timers.deadline(connection.timeout()))
-                .thenApply(all -> shared.isEmpty() ? all : all.through(this::withOwnLifetime)));
+        return shards.open(this, set, timers.deadline(requestQueue.settings().timeout()));
     }
 
-    /**
-     * Returns the connections to the shards of a set, whose stages complete on the same thread as those of this one.
-     */
-    public CompletionStage<PerShard<Connection>> connectionsOf(String set) {
-        return shards(set)
-                .thenApply(found -> sets.computeIfAbsent(
-                        set,
-                        first ->
-                                found.connections().map(shard -> shard.runtime().newConnection(shared, callbacks))));
+    /** Returns the clients of the shards that {@link #shards(String)} has opened. */
+    List<Connection> openShards() {
+        return shards.all();
     }
 
-    private Connection withOwnLifetime(Connection shard) {
-        return shard.runtime().newConnection(shared, shard.runtime().callbacks);
-    }
-
-    /**
-     * Returns a new connection to a shard, which ends with this client. Its stages complete on the client's thread.
-     */
-    public Connection ofShard(Target shard, ShardSet set) {
+    /** Returns a new client of a shard, which ends with this client. */
+    public ConnectionRuntime ofShard(Target shard, ShardSet set) {
         ConnectionRuntime child = ofGroup(shard, ShardConnections.dividedBy(requestQueue.settings(), set.count()));
-        Connection unshared = newConnection(Optional.empty(), Optional.empty()); // the shard outlives a share
-        shards.endIfRemoved(unshared.runtime(), set.name(), child.requestQueue.outages());
-        return child.connection;
+        shards.endIfRemoved(set.name(), child.requestQueue.outages());
+        return child;
     }
 
     /** Returns a new client of another group, which ends with this one. */
     ConnectionRuntime ofGroup(Target group, ClientSettings settings) {
         RequestQueue queue = requestQueue.forShard(group, settings);
-        ConnectionRuntime child =
-                borrowing(transport.forShard(group, queue), queue).runtime();
+        ConnectionRuntime child = new ConnectionRuntime(transport.forShard(group, queue), queue);
         child.transport.ended().thenRun(child::endRequests);
-        futures.addListener(child::abort);
+        pending.addListener(child::abort);
         return child;
     }
 
@@ -218,41 +174,30 @@ public final class ConnectionRuntime {
         shards.close();
     }
 
-    /** Implements {@link Connection#close}. */
+    /** Does {@link Connection#close}, but waits for no callback. */
     void close() {
-        if (shared.isPresent()) {
-            shared.get().close(requestQueue.closedReason());
+        if (isShare()) {
+            lifetime.close(requestQueue.closedReason());
         } else {
             requestQueue.beginOrderlyClose();
             closeShards();
             transport.stop();
             endRequests();
         }
-        callbacks.ifPresent(thread -> {
-            long end = timers.deadline(CALLBACKS_TIMEOUT);
-            lifetime().awaitDeliveries(CALLBACKS_TIMEOUT);
-            shards.all().forEach(shard -> shard.futures.awaitDeliveries(timers.left(end)));
-            environment().awaitTimer(timers.left(end)); // an action that has begun fails its stage by itself
-            thread.awaitCallbacks(timers.left(end));
-            shards.all().forEach(shard -> shard.callbacks.orElseThrow().awaitCallbacks(timers.left(end)));
-            OwnThreads.endIdle();
-        });
     }
 
     /** Fails all open and later requests, and ends all sessions. Waits only for another thread that does the same. */
     public void endRequests() {
-        synchronized (futures) {
+        synchronized (pending) {
             requestQueue.close();
-            futures.close(requestQueue.closedReason());
+            pending.close(requestQueue.closedReason());
         }
     }
 
     /** Begins to end the client without closing its session, and tells all requests this reason. */
     public void abort(String reason) {
         requestQueue.setClosedReason(reason);
-        if (shared.isEmpty()) {
-            transport.abort();
-        }
+        transport.abort();
         endRequests();
     }
 
@@ -261,17 +206,17 @@ public final class ConnectionRuntime {
      * does the same in each shard. A later command opens another one.
      */
     public CompletionStage<Void> releaseSessions() {
-        CompletionStage<Long> own = sendDirect(transport::releaseSession);
+        CompletionStage<Long> own = sendHarmless(transport::releaseSession);
         return CompletableFuture.allOf(own.toCompletableFuture(), shards.releaseSessions());
     }
 
     boolean isClosed() {
-        return futures.isClosed() || lifetime().isClosed();
+        return pending.isClosed() || lifetime.isClosed();
     }
 
     /** Returns whether the program has begun to close this connection or its node, and no failure came before. */
     public boolean isClosedInOrder() {
-        return requestQueue.isClosingInOrder() || (lifetime().isClosed() && !futures.isClosed());
+        return requestQueue.isClosingInOrder() || (lifetime.isClosed() && !pending.isClosed());
     }
 
     /** Returns the reason with which requests fail after the client has ended. */
@@ -287,18 +232,13 @@ public final class ConnectionRuntime {
         return transport;
     }
 
+    /** Returns what ends with the whole client. */
     PendingFutures pending() {
-        return futures;
+        return pending;
     }
 
-    /** Returns a stage for the program that the caller completes on the thread for callbacks. */
-    public <T> CompletableFuture<T> newStage() {
-        return callbacks.map(CallbackThread::<T>newStage).orElseGet(CompletableFuture::new);
-    }
-
-    /** Returns the sessions, subscriptions and timers that end when this connection is closed. */
     PendingFutures lifetime() {
-        return shared.orElse(futures);
+        return lifetime;
     }
 
     /** Says that something waits although the cluster answers. If that is repeated for long, the client logs it. */
@@ -313,41 +253,36 @@ public final class ConnectionRuntime {
 
     /** Returns the full addresses of some nodes. */
     public CompletionStage<List<String>> servers() {
-        return sendDirect(transport::listServers);
+        return sendHarmless(transport::listServers);
     }
 
     /** Asks the nodes that the client knows for their status, and those that their answers name. */
     public CompletionStage<Map<String, AdminReply.Status>> survey(Survey.Timeouts timeouts) {
         return servers()
-                .thenCompose(servers -> Survey.take(
-                        new ConnectionNodeAdmin(direct)::status, servers, timeouts, direct.runtime().timers));
+                .thenCompose(
+                        servers -> Survey.take(new ConnectionNodeAdmin(direct)::status, servers, timeouts, timers));
     }
 
     /**
-     * Sends a request of the program that is harmless if its answer is lost, such as a query or the opening of a
-     * session. If the connection is closed before the answer, the request fails as unavailable.
+     * Sends a request that is harmless if its answer is lost, such as a query or the opening of a session. If the
+     * connection is closed before the answer, the request fails as unavailable.
      */
     <T> CompletionStage<T> sendHarmless(Consumer<OutcomeFuture<T>> command) {
-        return beginForProgram(() -> sendDirect(command));
-    }
-
-    /**
-     * Sends a request of the program that changes something. If the connection is closed before the answer, the outcome
-     * is unknown, because the cluster may still carry the request out.
-     */
-    <T> CompletionStage<T> sendChange(Consumer<OutcomeFuture<T>> command) {
-        return beginForProgram(() -> send(command, Outcome.Unknown::new));
-    }
-
-    /** Sends a harmless request of Balsa's own code. Its stage completes on the client's thread. */
-    <T> CompletionStage<T> sendDirect(Consumer<OutcomeFuture<T>> command) {
         return send(command, Outcome.Unavailable::new);
     }
 
+    /**
+     * Sends a request that changes something. If the connection is closed before the answer, the outcome is unknown,
+     * because the cluster may still carry the request out.
+     */
+    <T> CompletionStage<T> sendChange(Consumer<OutcomeFuture<T>> command) {
+        return send(command, Outcome.Unknown::new);
+    }
+
     private <T> CompletionStage<T> send(Consumer<OutcomeFuture<T>> command, Function<String, Outcome<T>> cutOff) {
-        return shared.isEmpty()
-                ? futures.open(command, cutOff)
-                : shared.get().open(own -> futures.open(command, cutOff).handle(own::settle), cutOff);
+        return isShare()
+                ? lifetime.open(own -> pending.open(command, cutOff).handle(own::settle), cutOff)
+                : pending.open(command, cutOff);
     }
 
     /** Returns the group of this connection, if it is a shard. */

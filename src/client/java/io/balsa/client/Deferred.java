@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class Deferred<T> {
     private static final int REQUEST_OVERHEAD = 256;
 
-    private final ConnectionRuntime runtime;
+    private final Connection connection;
     private final Supplier<CompletionStage<T>> fetch;
     private List<Waiting<T, ?>> waiting = new ArrayList<>();
     private long waitingBytes;
@@ -50,7 +50,7 @@ public final class Deferred<T> {
 
     /** @param fetch its stage, and those of the requests, must complete as the stages of this connection do */
     public Deferred(Connection connection, Supplier<CompletionStage<T>> fetch) {
-        this.runtime = connection.runtime();
+        this.connection = connection;
         this.fetch = fetch;
     }
 
@@ -59,8 +59,7 @@ public final class Deferred<T> {
             Connection connection, Optional<String> set, Function<Connection, T> create) {
         set.ifPresent(ShardSet::checkName);
         Deferred<PerShard<T>> groups = new Deferred<>(
-                connection,
-                () -> connection.runtime().connectionsOf(set.orElseThrow()).thenApply(shards -> shards.map(create)));
+                connection, () -> connection.connectionsOf(set.orElseThrow()).thenApply(shards -> shards.map(create)));
         groups.value = set.isEmpty() ? PerShard.single(create.apply(connection)) : null;
         return groups;
     }
@@ -82,7 +81,7 @@ public final class Deferred<T> {
         if (known != null) {
             return request.apply(known);
         }
-        Waiting<T, R> next = new Waiting<>(request, runtime.newStage());
+        Waiting<T, R> next = new Waiting<>(request, connection.callbacks().newStage());
         enqueue(next, bytes).run();
         return next.result();
     }
@@ -91,7 +90,7 @@ public final class Deferred<T> {
     private synchronized Runnable enqueue(Waiting<T, ?> next, int bytes) {
         if (value != null) {
             return () -> next.send(value);
-        } else if (waitingBytes > runtime.requestQueue().settings().maxPendingBytes()) {
+        } else if (waitingBytes > connection.runtime().requestQueue().settings().maxPendingBytes()) {
             return () -> next.result()
                     .completeExceptionally(new UnavailableException(
                             "busy: requests of more than raft.client.max-pending wait for a first answer"));

@@ -98,21 +98,17 @@ public final class KeptSession implements AutoCloseable {
                     "a session belongs to the whole cluster: open it there, and call its machine(name)");
         }
         Connection connection = cluster.connection();
-        long openedAt = connection.runtime().timers().nanos();
+        long openedAt = connection.timers().nanos();
         return connection
-                .runtime()
-                .beginForProgram(() -> connection
-                        .runtime()
-                        .direct()
-                        .openSession(timeToLive)
-                        .thenApply(opened -> {
-                            KeptSession session = new KeptSession(
-                                    connection, opened.session(), granted(timeToLive, opened), interval, openedAt);
-                            connection.runtime().lifetime().addListener(session.onClientClosed);
-                            session.scheduleRenewal();
-                            session.scheduleLoss();
-                            return session;
-                        }));
+                .callbacks()
+                .begin(() -> connection.runtime().openSession(timeToLive).thenApply(opened -> {
+                    KeptSession session = new KeptSession(
+                            connection, opened.session(), granted(timeToLive, opened), interval, openedAt);
+                    connection.runtime().lifetime().addListener(session.onClientClosed);
+                    session.scheduleRenewal();
+                    session.scheduleLoss();
+                    return session;
+                }));
     }
 
     /** Returns how long the session lives without a command. */
@@ -165,9 +161,9 @@ public final class KeptSession implements AutoCloseable {
      * dedicated thread, so its callbacks may block.
      */
     public CompletionStage<String> ended() {
-        CompletableFuture<String> own = connection.runtime().direct() == connection
+        CompletableFuture<String> own = connection.callbacks() instanceof DirectCallbacks
                 ? ended
-                : ended.thenApplyAsync(why -> why, connection.runtime()::executeAlone);
+                : ended.thenApplyAsync(why -> why, connection.callbacks()::executeAlone);
         return own.minimalCompletionStage();
     }
 
@@ -208,7 +204,7 @@ public final class KeptSession implements AutoCloseable {
      */
     public CompletionStage<Applied> submit(byte[] command) {
         Objects.requireNonNull(command, "command");
-        return connection.runtime().beginForProgram(() -> commands.submit(command, false));
+        return connection.callbacks().begin(() -> commands.submit(command, false));
     }
 
     /**

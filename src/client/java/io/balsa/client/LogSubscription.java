@@ -122,11 +122,11 @@ public final class LogSubscription implements AutoCloseable {
         if (connection.isClosed()) {
             end(connection.runtime().closedReason()); // one that has failed before no longer listens for this
         }
-        CompletableFuture<List<LogEntry>> fresh = connection.runtime().newStage();
+        CompletableFuture<List<LogEntry>> fresh = connection.callbacks().newStage();
         if (replaceStage(fresh)) {
             read();
         }
-        connection.runtime().timers().unlessDone(fresh, wait, () -> fresh.complete(List.of()));
+        connection.timers().unlessDone(fresh, wait, () -> fresh.complete(List.of()));
         return fresh;
     }
 
@@ -159,7 +159,7 @@ public final class LogSubscription implements AutoCloseable {
     }
 
     private void read() {
-        connection.runtime().stageForProgram(take()).whenComplete(this::onTaken);
+        connection.callbacks().completing(take()).whenComplete(this::onTaken);
     }
 
     /**
@@ -202,7 +202,7 @@ public final class LogSubscription implements AutoCloseable {
         cancelled = new CompletableFuture<>();
         connection
                 .runtime()
-                .<Void>sendDirect(ended -> connection
+                .<Void>sendHarmless(ended -> connection
                         .runtime()
                         .transport()
                         .subscribe(new Subscriber(next, this::onDelivered, cancelled, ended)))

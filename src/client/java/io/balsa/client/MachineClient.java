@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
+import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.MachineAddress;
 import java.time.Duration;
@@ -28,39 +29,38 @@ public final class MachineClient implements BalsaClient {
     public CompletionStage<Applied> submit(byte[] command) {
         byte[] addressed = MachineAddress.put(name, command);
         return session.map(kept -> kept.submit(addressed).thenApply(this::known))
-                .orElseGet(
-                        () -> request(direct -> direct.runtime().requestQueue().submit(addressed)));
+                .orElseGet(() -> request(runtime -> runtime.requestQueue().submit(addressed)));
     }
 
     /**
      * Applies a command at most once for this session and sequence; see {@link Connection#submit(long, long, byte[])}.
      */
     public CompletionStage<Applied> submit(long session, long sequence, byte[] command) {
-        return request(direct -> direct.submit(session, sequence, MachineAddress.put(name, command)));
+        return request(runtime -> runtime.submit(session, sequence, MachineAddress.put(name, command)));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Consistency consistency) {
-        return request(direct -> direct.read(MachineAddress.put(name, query), consistency));
+        return request(runtime -> runtime.requestQueue().read(MachineAddress.put(name, query), consistency));
     }
 
     @Override
     public CompletionStage<Applied> read(byte[] query, Duration maxAge) {
-        return request(direct -> direct.read(MachineAddress.put(name, query), maxAge));
+        return request(
+                runtime -> runtime.requestQueue().read(MachineAddress.put(name, query), Freshness.within(maxAge)));
     }
 
     @Override
     public CompletionStage<Applied> await(byte[] query, Duration wait) {
-        return request(direct -> direct.await(MachineAddress.put(name, query), wait));
+        return request(runtime -> runtime.await(MachineAddress.put(name, query), wait));
     }
 
     /** Does {@link #await} with the weaker promises of {@link Transport#follow}. */
     @InternalApi
     public CompletionStage<Applied> follow(byte[] query, Duration wait) {
         byte[] addressed = MachineAddress.put(name, query);
-        ConnectionRuntime runtime = connection.runtime().direct().runtime();
         return request(
-                direct -> runtime.sendHarmless(answer -> runtime.transport().follow(addressed, wait, answer)));
+                runtime -> runtime.sendHarmless(answer -> runtime.transport().follow(addressed, wait, answer)));
     }
 
     @Override
@@ -84,9 +84,10 @@ public final class MachineClient implements BalsaClient {
         return connection;
     }
 
-    private CompletionStage<Applied> request(Function<Connection, CompletionStage<Applied>> request) {
-        ConnectionRuntime runtime = connection.runtime();
-        return runtime.beginForProgram(() -> request.apply(runtime.direct()).thenApply(this::known));
+    private CompletionStage<Applied> request(Function<ConnectionRuntime, CompletionStage<Applied>> request) {
+        return connection
+                .callbacks()
+                .begin(() -> request.apply(connection.runtime()).thenApply(this::known));
     }
 
     private Applied known(Applied answer) {

@@ -4,7 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.client.AdminFailure.Kind;
 import io.balsa.model.ShardSummary;
 import io.balsa.model.ShardSummary.Problem;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.threads.Waits;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import io.balsa.InternalApi;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

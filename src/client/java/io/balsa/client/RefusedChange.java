@@ -3,7 +3,7 @@ package io.balsa.client;
 import io.balsa.client.AdminFailure.Kind;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
 import io.balsa.protocol.reply.AdminReply.Peer;

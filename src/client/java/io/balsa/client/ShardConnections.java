@@ -5,7 +5,6 @@ import io.balsa.config.ClientSettings;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,6 +23,7 @@ final class ShardConnections {
     private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
     private static final long BETWEEN_CHECKS = Duration.ofSeconds(1).toNanos();
 
+    private final ConnectionRuntime client;
     private final Map<String, Shards> sets = new ConcurrentHashMap<>();
 
     /** The set of each client of a shard. */
@@ -33,41 +33,43 @@ final class ShardConnections {
     private volatile long checkedAt;
     private volatile CompletableFuture<Void> nextCheck = new CompletableFuture<>();
 
-    ShardConnections(ClientEnvironment environment) {
-        this.checkedAt = environment.nanos();
+    ShardConnections(ConnectionRuntime client) {
+        this.client = client;
+        this.checkedAt = client.environment().nanos();
     }
 
     /**
      * Takes the count from the log of a node and never from settings, so that all clients agree on a key's shard.
      * Any node may answer, even without a majority.
      *
+     * @param asking the client, or a share of it, whose end ends the wait
      * @param deadline until when to wait for a set that is not placed yet, ns
      */
-    CompletionStage<Shards> open(ConnectionRuntime parent, String name, long deadline) {
+    CompletionStage<Shards> open(ConnectionRuntime asking, String name, long deadline) {
         if (sets.containsKey(name)) {
             return CompletableFuture.completedFuture(sets.get(name));
         }
-        return parent.timers()
+        return asking.timers()
                 .repeat(
                         PAUSE,
-                        () -> parent.survey(BRIEFLY).thenApply(answers -> find(parent, name, answers.values())),
+                        () -> asking.survey(BRIEFLY).thenApply(answers -> find(name, answers.values())),
                         last -> last.failure() instanceof UnavailableException unavailable
                                 && unavailable.lacksSet()
-                                && !parent.timers().hasPassed(deadline));
+                                && !asking.timers().hasPassed(deadline));
     }
 
-    private Shards find(ConnectionRuntime parent, String name, Collection<AdminReply.Status> answers) {
+    private Shards find(String name, Collection<AdminReply.Status> answers) {
         if (isRemoved(name, answers)) {
             throw new RefusedException(Refusal.SET_REMOVED, removal(name));
         }
         AdminReply.Status newest = Survey.newest(answers);
         for (ShardSet set : newest.shards()) {
             if (set.name().equals(name)) {
-                return sets.computeIfAbsent(name, first -> connect(parent, newest.cluster(), set));
+                return sets.computeIfAbsent(name, first -> connect(newest.cluster(), set));
             }
         }
         UnavailableException missing = UnavailableException.noSuchSet(name);
-        parent.reportOutage(missing.getMessage());
+        client.reportOutage(missing.getMessage());
         throw missing;
     }
 
@@ -76,16 +78,20 @@ final class ShardConnections {
      * that is down or foreign, so the main group is asked while a shard does not serve: once a second for all shards
      * together, and at once after a refusal.
      */
-    void endIfRemoved(ConnectionRuntime parent, String set, Outages ofShard) {
+    void endIfRemoved(String set, Outages ofShard) {
+        endIfRemoved(client, set, ofShard);
+    }
+
+    private void endIfRemoved(ConnectionRuntime main, String set, Outages ofShard) {
         clients.put(ofShard, set);
-        ofShard.checkRemovalWith(isAwaited -> checkIfDue(parent, isAwaited));
+        ofShard.checkRemovalWith(isAwaited -> checkIfDue(main, isAwaited));
     }
 
     /**
      * Does {@link #endIfRemoved} if a program has opened its client on a shard. The first outage opens a client of the
      * main group, which is the one that a node takes a target without a group for.
      */
-    void endIfOwnSetIsRemoved(ConnectionRuntime client) {
+    void endIfOwnSetIsRemoved() {
         RequestQueue queue = client.requestQueue();
         AtomicBoolean isOpen = new AtomicBoolean();
         queue.outages().checkRemovalWith(isAwaited -> {
@@ -102,27 +108,25 @@ final class ShardConnections {
     }
 
     /** Returns the end of the check that begins now, or else of the next one. */
-    private Future<?> checkIfDue(ConnectionRuntime parent, boolean isAwaited) {
-        boolean isDue = isAwaited || parent.timers().nanos() - checkedAt >= BETWEEN_CHECKS;
+    private Future<?> checkIfDue(ConnectionRuntime main, boolean isAwaited) {
+        boolean isDue = isAwaited || main.timers().nanos() - checkedAt >= BETWEEN_CHECKS;
         if (!isDue || isChecking.getAndSet(true)) {
             return nextCheck;
         }
         CompletableFuture<Void> check = nextCheck;
         nextCheck = new CompletableFuture<>();
-        parent.survey(BRIEFLY)
-                .thenAccept(answers -> endRemoved(answers.values()))
-                .whenComplete((done, silence) -> {
-                    checkedAt = parent.timers().nanos();
-                    isChecking.set(false);
-                    check.complete(null);
-                });
+        main.survey(BRIEFLY).thenAccept(answers -> endRemoved(answers.values())).whenComplete((done, silence) -> {
+            checkedAt = main.timers().nanos();
+            isChecking.set(false);
+            check.complete(null);
+        });
         return check;
     }
 
     private void endRemoved(Collection<AdminReply.Status> answers) {
-        clients.forEach((client, set) -> {
+        clients.forEach((ofShard, set) -> {
             if (isRemoved(set, answers)) {
-                client.endWithRemoval(removal(set));
+                ofShard.endWithRemoval(removal(set));
             }
         });
     }
@@ -135,13 +139,12 @@ final class ShardConnections {
         return "the set of shards \"" + set + "\" was removed, and cannot come back: use another set";
     }
 
-    private static Shards connect(ConnectionRuntime parent, String cluster, ShardSet set) {
+    private Shards connect(String cluster, ShardSet set) {
         return new Shards(
                 set,
                 set.groups().stream()
-                        .map(group -> parent.ofShard(new Target(cluster, group), set)
-                                .runtime()
-                                .forProgram())
+                        .map(group ->
+                                client.ofShard(new Target(cluster, group), set).forProgram())
                         .toList());
     }
 
@@ -158,22 +161,22 @@ final class ShardConnections {
                 all.clockDriftPercent());
     }
 
-    List<ConnectionRuntime> all() {
+    List<Connection> all() {
         return sets.values().stream()
                 .flatMap(set -> set.all().stream())
-                .map(shard -> shard.connection().runtime())
+                .map(BalsaClient::connection)
                 .toList();
     }
 
     CompletableFuture<Void> releaseSessions() {
         return CompletableFuture.allOf(all().stream()
-                .map(shard -> shard.releaseSessions().toCompletableFuture())
+                .map(shard -> shard.runtime().releaseSessions().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Waits up to half a second for outstanding answers, closes the sessions, and ends the connections. */
     void close() {
-        List<ConnectionRuntime> shards = all();
+        List<ConnectionRuntime> shards = all().stream().map(Connection::runtime).toList();
         shards.forEach(shard -> shard.requestQueue().beginOrderlyClose());
         Waits.uninterruptibly(releaseSessions(), SESSION_TIMEOUT);
         shards.forEach(shard -> shard.abort(shard.closedReason()));

@@ -1,6 +1,6 @@
 package io.balsa.client;
 
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply.Peer;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,8 @@
  *   <li>{@link io.balsa.client.Connection} is the client for programs. Its {@code Transport} is the actor {@code
  *       RaftClient} of {@code src/core}, whose work is in {@code ClientActor}; or {@code HttpTransport}, which uses a
  *       {@code tunnel} and no Pekko.
- *   <li>{@code ConnectionRuntime} has what only Balsa's own code needs of a connection.
+ *   <li>A connection is a {@code ConnectionRuntime}, which sends the requests and is all that Balsa's own code needs,
+ *       and the {@code Callbacks} that complete its stages.
  *   <li>{@code Timers} has its clock, its timers and its one way to retry. They end with the connection.
  *   <li>{@code RequestQueue} passes commands and queries from any thread to the transport, and {@code CallbackThread}
  *       passes the answers to the program.

@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.balsa.tls.PemFile;
+import io.balsa.tls.keys.PemFile;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -25,12 +25,6 @@ import java.util.Set;
  * compare two values skip invalid ones.
  */
 final class ConfigReader {
-    // A released core behind this jar has no check, and this is the first class that it takes from here. It may not
-    // find its constructor, so the check cannot be there.
-    static {
-        JarVersions.requireEqual();
-    }
-
     private final Config config;
     private final Config defaults;
     private final String source;

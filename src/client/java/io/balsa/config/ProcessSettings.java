@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.InternalApi;
-import io.balsa.config.file.Spelling;
 import io.balsa.threads.Log;
 import java.util.Collection;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.balsa.client.KeptSession;
 import io.balsa.client.MachineClient;
 import io.balsa.client.PerShard;
 import io.balsa.client.Timers;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.Collections;
@@ -94,12 +94,12 @@ final class Context {
 
     /** Returns the timers of {@link #connection}. Their actions must not run code of the program. */
     Timers timers() {
-        return connection().runtime().timers();
+        return ofProgram.runtime().timers();
     }
 
     /** Returns a stage for the program. */
     <T> CompletionStage<T> stageForProgram(CompletionStage<T> stage) {
-        return ofProgram.runtime().stageForProgram(stage);
+        return ofProgram.callbacks().completing(stage);
     }
 
     CurrentSession session() {

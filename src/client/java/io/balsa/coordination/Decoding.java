@@ -2,7 +2,7 @@ package io.balsa.coordination;
 
 import io.balsa.InternalApi;
 import io.balsa.kv.MalformedException;
-import io.balsa.lock.LockFormatException;
+import io.balsa.lock.protocol.LockFormatException;
 import java.util.function.Function;
 
 /** Decodes a reply of a built-in state machine. Clients turn the checked exceptions of both machines into their own. */

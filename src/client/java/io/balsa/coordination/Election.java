@@ -3,8 +3,8 @@ package io.balsa.coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.Applied;
-import io.balsa.lock.LockQuery;
-import io.balsa.lock.LockState;
+import io.balsa.lock.protocol.LockQuery;
+import io.balsa.lock.protocol.LockState;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

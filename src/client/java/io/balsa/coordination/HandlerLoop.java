@@ -58,7 +58,7 @@ final class HandlerLoop<E> {
             Optional<Callable<String>> stored,
             EventReader.Handler<E> handler) {
         this.handler = Objects.requireNonNull(handler, "handler");
-        this.timers = machine.connection().runtime().direct().runtime().timers();
+        this.timers = machine.connection().runtime().timers();
         this.thread = new Thread(this::run, "reader " + reader);
         this.instance = new ReaderInstance<>(
                 machine, reader, type, stored.map(this::startOf).orElse(ReaderInstance.Start.CONFIRMED), LOG);

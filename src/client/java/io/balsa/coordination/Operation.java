@@ -69,7 +69,7 @@ final class Operation<T> {
     /** Begins it, and returns a stage for the program. Revokes it when the program cancels or completes that stage. */
     CompletionStage<T> start() {
         CompletableFuture<Begun<T>> begun = new CompletableFuture<>();
-        CompletionStage<T> stage = connection.runtime().beginForProgram(() -> {
+        CompletionStage<T> stage = connection.callbacks().begin(() -> {
             begun.complete(begin.get());
             return begun.join().result();
         });
@@ -154,7 +154,7 @@ final class Operation<T> {
      * rarely look at the stage of a callback that has failed.
      */
     private void refuseCallback() {
-        if (connection.runtime().isInCallback()) {
+        if (connection.callbacks().isCurrentThread()) {
             IllegalStateException mistake = new IllegalStateException("a callback of a stage has called a blocking"
                     + " method of Coordination, which would hold up the answers of its client. Nothing was done. Call"
                     + " the method whose name ends in Async, or run the callback on an executor of your own");

@@ -3,8 +3,8 @@ package io.balsa.coordination;
 import io.balsa.Applied;
 import io.balsa.client.KeptSession;
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockReply;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

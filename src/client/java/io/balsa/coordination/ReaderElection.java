@@ -3,7 +3,7 @@ package io.balsa.coordination;
 import io.balsa.client.KeptSession;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.threads.Waits;
 import io.balsa.typed.TypedClient;
 import java.util.Optional;

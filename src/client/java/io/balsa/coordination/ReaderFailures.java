@@ -84,7 +84,7 @@ final class ReaderFailures {
 
     private CompletionStage<Boolean> pause(String what, Throwable failure) {
         warn("waits for " + what, failure.getMessage());
-        return connection.runtime().timers().completeAfter(new CompletableFuture<>(), true, PAUSE);
+        return connection.timers().completeAfter(new CompletableFuture<>(), true, PAUSE);
     }
 
     void warn(String what, String why) {

@@ -127,7 +127,7 @@ public final class ReaderInstance<E> {
     /** @throws IllegalArgumentException as {@link TypedClient#events} does */
     public ReaderInstance(TypedClient client, String name, Class<E> type, Start from, Log log) {
         this.connection = client.connection();
-        this.timers = connection.runtime().timers();
+        this.timers = connection.timers();
         this.client = client;
         this.name = name;
         this.checks = from instanceof Start.Resetting
@@ -485,6 +485,6 @@ public final class ReaderInstance<E> {
 
     /** The limit must not wait for the program's callbacks, because one of them may be what hangs. */
     private CompletableFuture<Void> drainWithin(Duration limit) {
-        return connection.runtime().direct().runtime().timers().completeAfter(drained, null, limit);
+        return connection.runtime().timers().completeAfter(drained, null, limit);
     }
 }

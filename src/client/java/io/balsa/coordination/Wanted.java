@@ -3,8 +3,8 @@ package io.balsa.coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.RefusedException;
-import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockReply;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockReply;
 
 /**
  * The permits of a lock, a semaphore or an election that a program asks for.

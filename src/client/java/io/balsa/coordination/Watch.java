@@ -103,7 +103,7 @@ public final class Watch implements AutoCloseable {
      */
     public CompletionStage<Void> whenStopped() {
         return stopped.whenCompleteAsync(
-                        (done, failure) -> {}, keys.context().ofProgram().runtime()::executeAlone)
+                        (done, failure) -> {}, keys.context().ofProgram().callbacks()::executeAlone)
                 .minimalCompletionStage();
     }
 

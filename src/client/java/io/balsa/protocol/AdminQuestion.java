@@ -4,7 +4,6 @@ import io.balsa.InternalApi;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

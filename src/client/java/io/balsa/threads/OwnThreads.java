@@ -60,7 +60,7 @@ public final class OwnThreads {
     }
 
     /** Lets the threads of a pool end after ten seconds without a task, and in {@link #endIdle}. */
-    static <P extends ThreadPoolExecutor> P endingWhenIdle(P pool) {
+    public static <P extends ThreadPoolExecutor> P endingWhenIdle(P pool) {
         pool.setKeepAliveTime(IDLE.toNanos(), TimeUnit.NANOSECONDS);
         pool.allowCoreThreadTimeOut(true);
         POOLS.add(pool);

@@ -1,7 +1,7 @@
 package io.balsa.typed;
 
 import io.balsa.kv.KvReply;
-import io.balsa.lock.LockReply;
+import io.balsa.lock.protocol.LockReply;
 import java.util.Arrays;
 
 /** Recognizes what the built-in state machines reply to a typed request, with which they do nothing. */

@@ -30,7 +30,7 @@ final class Confirmations {
         boolean idle;
         synchronized (this) {
             waiting = next == null ? position : Math.max(waiting, position);
-            next = next == null ? client.connection().runtime().newStage() : next;
+            next = next == null ? client.connection().callbacks().newStage() : next;
             own = next.copy();
             idle = !sending;
             sending = true;

@@ -74,7 +74,7 @@ public final class EncodedClient {
             boolean keepsAnswer,
             Function<Applied, CompletionStage<Applied>> check,
             Function<Applied, R> decode) {
-        CompletableFuture<R> result = client.connection().runtime().newStage();
+        CompletableFuture<R> result = client.connection().callbacks().newStage();
         sent.thenCompose(first -> StashReply.in(first.reply())
                         .map(stashed -> follow(stashed, result, keepsAnswer))
                         .orElseGet(() -> check.apply(first)))
@@ -137,7 +137,7 @@ public final class EncodedClient {
      * many do, so it is repeated.
      */
     public <R> CompletionStage<R> await(byte[] query, Duration wait, Function<Applied, R> decode) {
-        CompletableFuture<R> result = client.connection().runtime().newStage();
+        CompletableFuture<R> result = client.connection().callbacks().newStage();
         Timers timers = Polling.timersOf(client);
         long end = timers.deadline(wait);
         Future<?> _ = timers.repeat(

@@ -79,7 +79,8 @@ final class GroupEvents<E> implements EventFeed<E> {
     @Override
     public CompletionStage<List<Event<E>>> next(Duration wait) {
         long until = timers.deadline(wait);
-        CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
+        CompletableFuture<List<Event<E>>> fresh =
+                client.connection().callbacks().newStage();
         Bookmark last = replaceStage(fresh);
         registration().whenComplete((begin, failure) -> {
             if (failure == null) {

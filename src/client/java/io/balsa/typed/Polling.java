@@ -20,7 +20,7 @@ final class Polling {
     private Polling() {}
 
     static Timers timersOf(BalsaClient client) {
-        return client.connection().runtime().timers();
+        return client.connection().timers();
     }
 
     /** Runs the next query after a pause, for a loop whose queries differ. The end of the client cuts it short. */

@@ -109,7 +109,8 @@ final class SetEvents<E> implements EventFeed<E> {
     @Override
     public CompletionStage<List<Event<E>>> next(Duration wait) {
         long until = timers.deadline(wait);
-        CompletableFuture<List<Event<E>>> fresh = client.connection().runtime().newStage();
+        CompletableFuture<List<Event<E>>> fresh =
+                client.connection().callbacks().newStage();
         replaceStage(fresh);
         shards.send(all -> {
                     Duration left = timers.left(until);
@@ -140,8 +141,8 @@ final class SetEvents<E> implements EventFeed<E> {
     /** An open request may not have reached its shard yet. So all shards must say that they have no event. */
     private void endWait(PerShard<Shard> all, CompletableFuture<List<Event<E>>> waiting) {
         client.connection()
-                .runtime()
-                .stageForProgram(all.askAll(own -> own.events.hasNext()))
+                .callbacks()
+                .completing(all.askAll(own -> own.events.hasNext()))
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         waiting.completeExceptionally(Waits.causeOf(failure));
@@ -237,8 +238,8 @@ final class SetEvents<E> implements EventFeed<E> {
             }
         }
         return client.connection()
-                .runtime()
-                .stageForProgram(CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new)));
+                .callbacks()
+                .completing(CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new)));
     }
 
     @Override

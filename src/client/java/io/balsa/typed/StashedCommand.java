@@ -42,7 +42,7 @@ final class StashedCommand {
                 last -> last.failure() == null
                         ? StashReply.in(last.value().reply()).isPresent()
                         : Polling.mayPass(direct, last.failure()) && last.askedAt() - patientUntil < 0);
-        return client.connection().runtime().stageForProgram(answer.handle((last, failure) -> {
+        return client.connection().callbacks().completing(answer.handle((last, failure) -> {
             if (failure != null) {
                 throw unknown(
                         stashed,

@@ -29,7 +29,7 @@ public class ActorTransport implements Transport {
      * connection. Its stages complete on the client's thread, so their callbacks must not block.
      */
     public static Connection connection(ActorRef<RaftClient.Command> client, RequestQueue requestQueue) {
-        return ConnectionRuntime.borrowing(new ActorTransport(client), requestQueue);
+        return new ConnectionRuntime(new ActorTransport(client), requestQueue).direct();
     }
 
     /** Returns the transport of a connection from {@link #connection}. */

@@ -2,12 +2,12 @@ package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RequestDispatcher;
-import io.balsa.client.link.ActorEndpoint;
-import io.balsa.client.link.Dialer;
+import io.balsa.client.dialer.ActorEndpoint;
+import io.balsa.client.dialer.Dialer;
+import io.balsa.client.dialer.PendingAdminRequests;
+import io.balsa.client.dialer.PendingAdminRequests.Inquiry;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
-import io.balsa.client.link.PendingAdminRequests;
-import io.balsa.client.link.PendingAdminRequests.Inquiry;
 import io.balsa.model.PeerAddress;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;

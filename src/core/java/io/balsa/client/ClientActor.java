@@ -20,7 +20,7 @@ import io.balsa.client.delivery.InFlightRequests;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RequestDispatcher;
 import io.balsa.client.delivery.SingleRequest;
-import io.balsa.client.link.ActorEndpoint;
+import io.balsa.client.dialer.ActorEndpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.Local;

@@ -1,7 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
-import io.balsa.client.link.ActorEndpoint;
+import io.balsa.client.dialer.ActorEndpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.model.Entries;
 import io.balsa.protocol.Client;

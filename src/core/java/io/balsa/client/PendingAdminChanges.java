@@ -1,9 +1,9 @@
 package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
-import io.balsa.client.link.ActorEndpoint;
-import io.balsa.client.link.PendingAdminRequests;
-import io.balsa.client.link.PendingAdminRequests.Inquiry;
+import io.balsa.client.dialer.ActorEndpoint;
+import io.balsa.client.dialer.PendingAdminRequests;
+import io.balsa.client.dialer.PendingAdminRequests.Inquiry;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;

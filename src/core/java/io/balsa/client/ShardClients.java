@@ -1,8 +1,8 @@
 package io.balsa.client;
 
-import io.balsa.client.link.Dialer;
+import io.balsa.client.dialer.Dialer;
+import io.balsa.client.dialer.LocalLink;
 import io.balsa.client.link.Endpoints;
-import io.balsa.client.link.LocalLink;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
 import java.util.LinkedHashMap;

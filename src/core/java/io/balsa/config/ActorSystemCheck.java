@@ -6,7 +6,7 @@ import io.balsa.config.system.IncompatibleLibrariesException;
 import io.balsa.model.PeerAddress;
 import io.balsa.platform.PekkoVersions;
 import io.balsa.threads.QueuedLogger;
-import io.balsa.tls.TlsSettings;
+import io.balsa.tls.keys.TlsSettings;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

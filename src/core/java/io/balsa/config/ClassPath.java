@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.InternalApi;
 import io.balsa.config.system.IncompatibleLibrariesException;
+import io.balsa.platform.JarVersions;
 import io.balsa.platform.PekkoVersions;
 import java.util.List;
 import java.util.Map;

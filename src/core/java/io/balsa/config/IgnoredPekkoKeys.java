@@ -3,7 +3,6 @@ package io.balsa.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
-import io.balsa.config.file.Spelling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import io.balsa.config.file.Spelling;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.balsa.config.file.ServiceLinks;
-import io.balsa.config.file.Spelling;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.InternalApi;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.measure.Stopwatch;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -13,7 +14,6 @@ import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
-import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

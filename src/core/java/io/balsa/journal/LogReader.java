@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.InternalApi;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.model.Entries;
 import io.balsa.protocol.FrameLimit;
 import io.balsa.protocol.Local;
@@ -12,7 +13,6 @@ import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
-import io.balsa.threads.ActorLog;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

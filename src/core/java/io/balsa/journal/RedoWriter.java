@@ -1,11 +1,11 @@
 package io.balsa.journal;
 
 import io.balsa.InternalApi;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.storage.RedoLog;
 import io.balsa.storage.RedoMark;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
-import io.balsa.threads.ActorLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

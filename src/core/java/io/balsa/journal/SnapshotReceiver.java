@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.InternalApi;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
@@ -9,7 +10,6 @@ import io.balsa.storage.IncomingSnapshot;
 import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.StorageFullException;
-import io.balsa.threads.ActorLog;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;

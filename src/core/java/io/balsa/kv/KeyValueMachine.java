@@ -52,7 +52,7 @@ public final class KeyValueMachine
                 Stored {
     private static final byte[] FOREIGN_TAG = KvReply.ofForeignTag().encode();
 
-    private Placement placement = new Placement.OnHeap(Optional.empty());
+    private KvPlacement placement = new KvPlacement.OnHeap(Optional.empty());
     private KvState state = placement.begin();
     private Rules rules = Rules.OF_FIRST;
     private Optional<OwnKeys> ownKeys = Optional.empty();
@@ -244,9 +244,9 @@ public final class KeyValueMachine
     @Override
     public void attach(Host host) {
         if (host.wantsDisk()) {
-            placement = new Placement.OnDisk(host);
+            placement = new KvPlacement.OnDisk(host);
             state = placement.begin();
-        } else if (placement instanceof Placement.OnHeap heap) {
+        } else if (placement instanceof KvPlacement.OnHeap heap) {
             placement = heap.at(host);
         }
     }
@@ -273,7 +273,7 @@ public final class KeyValueMachine
     @Override
     public Optional<Function<FrozenStore, byte[]>> queryInBackground(byte[] bytes) {
         try {
-            if (placement instanceof Placement.OnDisk disk) {
+            if (placement instanceof KvPlacement.OnDisk disk) {
                 Space space = disk.host().space();
                 ChangeLog changes = state.changes();
                 long now = queryTime;

@@ -1,7 +1,8 @@
 package io.balsa.lock;
 
-import io.balsa.lock.LockReply.Status;
 import io.balsa.lock.LockSnapshot.SavedClaim;
+import io.balsa.lock.protocol.LockReply;
+import io.balsa.lock.protocol.LockReply.Status;
 import io.balsa.model.Holding;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.balsa.lock;
 
 import io.balsa.lock.LockSnapshot.SavedClaim;
 import io.balsa.lock.LockSnapshot.SavedLock;
+import io.balsa.lock.protocol.LockState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,9 +1,12 @@
 package io.balsa.lock;
 
-import io.balsa.lock.LockCommand.Acquire;
-import io.balsa.lock.LockReply.Status;
 import io.balsa.lock.LockSnapshot.SavedClaim;
 import io.balsa.lock.LockSnapshot.SavedLock;
+import io.balsa.lock.protocol.LockCommand.Acquire;
+import io.balsa.lock.protocol.LockQuery;
+import io.balsa.lock.protocol.LockReply;
+import io.balsa.lock.protocol.LockReply.Status;
+import io.balsa.lock.protocol.LockState;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.Sized;
 import java.util.ArrayList;

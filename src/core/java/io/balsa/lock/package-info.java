@@ -20,6 +20,6 @@
  * <p>A name exists only while an owner holds it or waits for it.
  *
  * <p>{@link io.balsa.lock.LockMachine} is what a node hosts, {@code LockTable} has the rules. Start at {@link
- * io.balsa.lock.LockCommand}.
+ * io.balsa.lock.protocol.LockCommand}.
  */
 package io.balsa.lock;

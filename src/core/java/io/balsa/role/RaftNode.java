@@ -2,6 +2,7 @@ package io.balsa.role;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.journal.FolderWatch;
 import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
@@ -27,7 +28,6 @@ import io.balsa.storage.SnapshotFile;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
-import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;

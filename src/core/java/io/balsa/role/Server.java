@@ -48,7 +48,7 @@ final class Server {
     private final Node node;
     private final Joining joining;
     private final Founding founding;
-    private final Candidacy candidacy;
+    private final Eligibility candidacy;
     private final Greetings greetings;
     private final PeerAdmission admission;
     private final ClientAdmission clients;
@@ -75,7 +75,7 @@ final class Server {
         Replica replica = new LocalReplica(node, code, view.applied(), files, this::greet, view::credentialAlarms);
         this.joining = new Joining(node, files);
         this.founding = new Founding(node, joining, hosting.isShard());
-        this.candidacy = new Candidacy(node, founding);
+        this.candidacy = new Eligibility(node, founding);
         this.vouching = new Vouching(node, presence, this::randomNumber);
         this.greetings = new Greetings(node, joining, vouching);
         this.admission = new PeerAdmission(node, greetings, founding, joining);
@@ -152,7 +152,7 @@ final class Server {
         return founding;
     }
 
-    Candidacy candidacy() {
+    Eligibility candidacy() {
         return candidacy;
     }
 

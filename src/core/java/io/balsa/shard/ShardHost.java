@@ -2,6 +2,7 @@ package io.balsa.shard;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.journal.RedoFolder;
 import io.balsa.journal.RedoWriter;
 import io.balsa.journal.SharedSync;
@@ -18,7 +19,6 @@ import io.balsa.protocol.Rpc;
 import io.balsa.role.RaftNode;
 import io.balsa.role.time.ElectionTimeout;
 import io.balsa.storage.FolderRefusedException;
-import io.balsa.threads.ActorLog;
 import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,7 +65,7 @@ public final class ShardHost extends AbstractBehavior<Object> {
 
     private final Set<String> removed = new HashSet<>();
     private final ShardStarts starts = new ShardStarts(this::start);
-    private final Outages outages = new Outages(running);
+    private final NodeDepartures outages = new NodeDepartures(running);
     private final Rotation newsRounds = new Rotation(SHARDS_PER_ROUND);
     private final Pulses pulses;
     private long ticks;

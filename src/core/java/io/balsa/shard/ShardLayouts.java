@@ -11,6 +11,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
@@ -402,7 +403,7 @@ final class ShardLayouts implements Placement {
 
     /** Refuses to remove a member that has shards, by the layout or by the word of their leaders. */
     @Override
-    public Optional<String> objectionTo(AdminRequest.Members change) {
+    public Optional<String> objectionTo(Members change) {
         return node.configuration().members().keySet().stream()
                 .filter(member -> change.remove().contains(member.name()) && hasShards(member))
                 .findFirst()

@@ -14,6 +14,7 @@ import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.MachineCode;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
@@ -187,7 +188,7 @@ final class ShardReplica implements Placement {
 
     /** Allows only to renew a voter, because the leader would take any other change back. */
     @Override
-    public Optional<String> objectionTo(AdminRequest.Members change) {
+    public Optional<String> objectionTo(Members change) {
         boolean onlyRenews = change.add().isEmpty()
                 && change.promote().isEmpty()
                 && change.demote().isEmpty()

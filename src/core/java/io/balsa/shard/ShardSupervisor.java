@@ -1,5 +1,6 @@
 package io.balsa.shard;
 
+import io.balsa.dispatch.ActorLog;
 import io.balsa.journal.SharedSync;
 import io.balsa.machine.replica.PoisonCommandException;
 import io.balsa.model.NodeId;
@@ -9,7 +10,6 @@ import io.balsa.protocol.ShardReport;
 import io.balsa.shard.FormerReplica.Fate;
 import io.balsa.storage.StorageException;
 import io.balsa.storage.StorageFullException;
-import io.balsa.threads.ActorLog;
 import io.balsa.threads.QueuedLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -35,7 +35,7 @@
  * <p>An idle shard has no timers and sends nothing (decision 67). Its server shows its state to the node ({@code
  * role.admission.Vouching}), the nodes exchange these states ({@code Pulses}), and a server is told only when that of a
  * peer has changed. Whatever a tick reads must therefore come with a message, be a deadline in {@code untilWork}, or be
- * among the {@code news} that the node checks for resting servers. {@code ShardStarts} and {@code Outages} keep
+ * among the {@code news} that the node checks for resting servers. {@code ShardStarts} and {@code NodeDepartures} keep
  * hundreds of shards from electing at once.
  *
  * <p>An operator removes a set with an entry of the main group ({@code SetRemoval}). Apart from that, these rules hold,

@@ -36,7 +36,7 @@ final class SharedThreads {
         /** A task that may block handles one message, so that what it has borrowed never waits for the next one. */
         Config shared() {
             Map<String, Object> settings = new HashMap<>(
-                    Map.of("type", POOLED, "executor", "io.balsa.threads.SharingExecutor", "sharing", sharing));
+                    Map.of("type", POOLED, "executor", "io.balsa.dispatch.SharingExecutor", "sharing", sharing));
             if (usualType.equals(PINNED)) {
                 settings.put("thread-pool-executor.fixed-pool-size", 1);
                 settings.put("throughput", sharing.equals(LENDS) ? LENT_THROUGHPUT : 1);

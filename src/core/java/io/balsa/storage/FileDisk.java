@@ -1,8 +1,8 @@
 package io.balsa.storage;
 
 import io.balsa.InternalApi;
+import io.balsa.dispatch.BlockingCall;
 import io.balsa.model.OwnerOnly;
-import io.balsa.threads.BlockingCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;

@@ -1,6 +1,10 @@
 package io.balsa.tls;
 
 import io.balsa.InternalApi;
+import io.balsa.tls.keys.KeyFiles;
+import io.balsa.tls.keys.ReloadedFiles;
+import io.balsa.tls.keys.SharedSecret;
+import io.balsa.tls.keys.TlsSettings;
 import java.net.InetSocketAddress;
 import java.security.PublicKey;
 import java.time.Duration;

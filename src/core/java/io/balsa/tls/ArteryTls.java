@@ -2,6 +2,8 @@ package io.balsa.tls;
 
 import io.balsa.InternalApi;
 import io.balsa.platform.PekkoVersions;
+import io.balsa.tls.keys.CertificateIdentity;
+import io.balsa.tls.keys.TlsSettings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -28,7 +30,7 @@ public final class ArteryTls implements SSLEngineProvider {
     private final AdmittedConnections admitted;
 
     /**
-     * @throws io.balsa.tls.UnusableFileException when one of the files of {@code raft.tls} cannot be used
+     * @throws io.balsa.tls.keys.UnusableFileException when one of the files of {@code raft.tls} cannot be used
      */
     public ArteryTls(ActorSystem system) {
         this(system, InstantSource.system());

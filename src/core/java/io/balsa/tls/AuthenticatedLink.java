@@ -5,6 +5,7 @@ import io.balsa.model.NodeId;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.link.Link;
+import io.balsa.tls.keys.TlsSettings;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.SortedMap;

@@ -2,6 +2,8 @@ package io.balsa.tls;
 
 import io.balsa.InternalApi;
 import io.balsa.protocol.reply.Alarm;
+import io.balsa.tls.keys.CertificateEnd;
+import io.balsa.tls.keys.TlsFiles;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

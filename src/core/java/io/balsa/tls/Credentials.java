@@ -3,6 +3,14 @@ package io.balsa.tls;
 import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import io.balsa.threads.QueuedLogger;
+import io.balsa.tls.keys.CertificateEnd;
+import io.balsa.tls.keys.CertificateIdentity;
+import io.balsa.tls.keys.KeyFiles;
+import io.balsa.tls.keys.ReloadedFiles;
+import io.balsa.tls.keys.SecretHolder;
+import io.balsa.tls.keys.SecretTrustManager;
+import io.balsa.tls.keys.TlsSettings;
+import io.balsa.tls.keys.UnusableFileException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Comparator;
@@ -52,7 +60,7 @@ public final class Credentials {
      * @param host where other processes dial this one with TLS, if they do
      * @param holder the owner of the certificate, if that is made from a secret
      */
-    static ReloadedFiles<KeyFiles> files(TlsSettings settings, Optional<String> host, SecretHolder holder) {
+    public static ReloadedFiles<KeyFiles> files(TlsSettings settings, Optional<String> host, SecretHolder holder) {
         return new ReloadedFiles<>(
                 settings.reload(), settings.files().paths(), before -> read(settings, host, holder, before));
     }

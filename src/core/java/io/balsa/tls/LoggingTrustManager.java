@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.tls.keys.CertificateEnd;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

@@ -1,6 +1,7 @@
 package io.balsa.tls;
 
 import io.balsa.InternalApi;
+import io.balsa.tls.keys.CertificateIdentity;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

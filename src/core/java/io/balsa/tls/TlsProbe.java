@@ -2,6 +2,8 @@ package io.balsa.tls;
 
 import io.balsa.InternalApi;
 import io.balsa.model.PeerAddress;
+import io.balsa.tls.keys.SharedSecret;
+import io.balsa.tls.keys.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

@@ -2,6 +2,10 @@ package io.balsa.tls;
 
 import io.balsa.InternalApi;
 import io.balsa.threads.QueuedLogger;
+import io.balsa.tls.keys.CertificateIdentity;
+import io.balsa.tls.keys.ReloadedFiles;
+import io.balsa.tls.keys.TextFile;
+import io.balsa.tls.keys.UnusableFileException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;

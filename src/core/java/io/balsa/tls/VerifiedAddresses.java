@@ -3,6 +3,7 @@ package io.balsa.tls;
 import io.balsa.InternalApi;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
+import io.balsa.tls.keys.CertificateIdentity;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -6,13 +6,8 @@
  *   <li>{@link io.balsa.tls.Credentials} has the keys and authorities, and reads changed files again.
  *   <li>{@link io.balsa.tls.CredentialFiles} shares the files of a node, and {@link io.balsa.tls.CredentialAlarms}
  *       tells of those that expire or are refused.
- *   <li>{@link io.balsa.tls.KeyFiles} and {@link io.balsa.tls.TokenFile} read and check the files. {@code
- *       OwnKey} and {@code Authorities} take them from {@code PemFile} or {@code Pkcs12}, whichever the content is, and
- *       {@code CertificateCheck} says why others would refuse the certificate.
- *   <li>{@link io.balsa.tls.SharedSecret} is another source of the same keys: {@code SecretAuthority} derives an
- *       authority from it, with which each process signs its own certificate. {@link
- *       io.balsa.tls.AdmittedConnections} closes the connections of a secret that was removed.
- *   <li>{@link io.balsa.tls.CertificateIdentity} is the owner of a certificate or token.
+ *   <li>{@link io.balsa.tls.TokenFile} reads tokens, and {@link io.balsa.tls.keys} reads keys and secrets.
+ *   <li>{@link io.balsa.tls.AdmittedConnections} closes the connections of a secret that was removed.
  *   <li>{@code PendingHandshakes} limits connections that have not authenticated.
  *   <li>{@link io.balsa.tls.VerifiedAddresses} records which node has presented its certificate at which address.
  * </ul>

@@ -39,7 +39,7 @@ final class Attempts {
         if (mayPass && connection.runtime().isClosedInOrder()) {
             result.complete(Optional.empty());
         } else if (mayPass && !connection.isClosed()) {
-            connection.runtime().timers().resume(PAUSE, () -> result.complete(Optional.of(List.of())));
+            connection.timers().resume(PAUSE, () -> result.complete(Optional.of(List.of())));
         } else {
             result.completeExceptionally(cause);
         }

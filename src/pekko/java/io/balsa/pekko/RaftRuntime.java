@@ -109,7 +109,7 @@ final class RaftRuntime {
 
     /** Returns a connection that ends with an actor system, so that a surviving node keeps none of its locks alive. */
     Connection connectionFor(ExtendedActorSystem system) {
-        Connection shared = connection.runtime().share();
+        Connection shared = connection.share();
         system.registerOnTermination((Runnable) shared::close);
         return shared;
     }

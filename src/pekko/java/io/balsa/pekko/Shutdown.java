@@ -73,7 +73,7 @@ final class Shutdown {
                                 : handOver(
                                         reader,
                                         CoordinatedShutdown.get(system),
-                                        connection.runtime().direct().runtime().timers()));
+                                        connection.runtime().timers()));
         reader.whenClosed().thenRun(task::cancel);
         return reader;
     }

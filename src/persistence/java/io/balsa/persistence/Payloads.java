@@ -1,6 +1,6 @@
 package io.balsa.persistence;
 
-import io.balsa.persistence.machine.Payload;
+import io.balsa.persistence.machine.Serialized;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
@@ -18,23 +18,23 @@ final class Payloads {
         this.serialization = SerializationExtension.get(system);
     }
 
-    Payload write(Object value) {
+    Serialized write(Object value) {
         byte[] bytes = serialization.serialize(value).get();
         Serializer serializer = serialization.findSerializerFor(value);
-        return new Payload(serializer.identifier(), Serializers.manifestFor(serializer, value), bytes);
+        return new Serialized(serializer.identifier(), Serializers.manifestFor(serializer, value), bytes);
     }
 
-    Object read(Payload payload) {
+    Object read(Serialized payload) {
         return serialization
                 .deserialize(payload.bytes(), payload.serializer(), payload.manifest())
                 .get();
     }
 
-    Optional<Payload> writeMetadata(Option<Object> metadata) {
+    Optional<Serialized> writeMetadata(Option<Object> metadata) {
         return OptionConverters.toJava(metadata).map(this::write);
     }
 
-    Option<Object> readMetadata(Optional<Payload> metadata) {
+    Option<Object> readMetadata(Optional<Serialized> metadata) {
         return OptionConverters.toScala(metadata.map(this::read));
     }
 }

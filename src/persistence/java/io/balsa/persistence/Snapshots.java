@@ -1,7 +1,7 @@
 package io.balsa.persistence;
 
 import io.balsa.client.RefusedException;
-import io.balsa.persistence.machine.Payload;
+import io.balsa.persistence.machine.Serialized;
 import io.balsa.persistence.machine.SnapshotRequests;
 import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
@@ -40,7 +40,7 @@ final class Snapshots {
 
     /** Serializes the snapshot on this thread, and throws if that fails. */
     CompletionStage<Void> save(SnapshotMetadata metadata, Object snapshot) {
-        Payload payload = payloads.write(snapshot);
+        Serialized payload = payloads.write(snapshot);
         Header header = new Header(
                 metadata.persistenceId(),
                 metadata.sequenceNr(),
@@ -107,7 +107,7 @@ final class Snapshots {
                         header.sequenceNr(),
                         header.timestamp(),
                         payloads.readMetadata(header.metadata())),
-                payloads.read(new Payload(header.serializer(), header.manifest(), bytes.array())));
+                payloads.read(new Serialized(header.serializer(), header.manifest(), bytes.array())));
     }
 
     CompletionStage<Void> delete(Criteria criteria) {

@@ -7,7 +7,7 @@ import io.balsa.persistence.machine.HistoryRequests.Kind;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
-import io.balsa.persistence.machine.Payload;
+import io.balsa.persistence.machine.Serialized;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +52,7 @@ final class States {
     }
 
     private GetObjectResult<Object> resultOf(Entries page) {
-        Optional<Payload> value = page.items().stream()
+        Optional<Serialized> value = page.items().stream()
                 .findFirst()
                 .flatMap(stored -> stored.entry().value());
         return new GetObjectResult<>(value.map(payloads::read), page.newest());
@@ -73,7 +73,7 @@ final class States {
         return put(entryOf(persistenceId, revision, List.of(), Optional.empty()), DeleteRevisionException::new);
     }
 
-    private static Entry entryOf(String persistenceId, long revision, List<String> tags, Optional<Payload> value) {
+    private static Entry entryOf(String persistenceId, long revision, List<String> tags, Optional<Serialized> value) {
         return new Entry(persistenceId, revision, System.currentTimeMillis(), "", "", tags, value, Optional.empty());
     }
 

@@ -8,7 +8,7 @@ import io.balsa.cli.pod.ShrinkRule;
 import io.balsa.cli.pod.StatefulSet;
 import io.balsa.cli.pod.StopRule;
 import io.balsa.model.Scope;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;

@@ -2,7 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.cli.bulk.Export;
 import io.balsa.cli.bulk.Import;
-import io.balsa.cli.bulk.Leases;
+import io.balsa.cli.bulk.LeasedKeys;
 import io.balsa.cli.bulk.RemoteKeys;
 import io.balsa.cli.failure.Failure;
 import io.balsa.model.Advice;
@@ -106,7 +106,7 @@ final class BulkVerbs {
                 paramLabel = "HOW",
                 converter = LeasesConverter.class,
                 description = "For keys with an etcd lease or a Consul session: skip, forever, or a TTL such as 60s.")
-        private Optional<Leases> leases = Optional.empty();
+        private Optional<LeasedKeys> leases = Optional.empty();
 
         @Option(names = "--other-group", description = "Also imports the export of a shard into another group.")
         private boolean otherGroup;
@@ -145,14 +145,14 @@ final class BulkVerbs {
     }
 
     /** Reads the option {@code --leases}. */
-    static final class LeasesConverter implements ITypeConverter<Leases> {
+    static final class LeasesConverter implements ITypeConverter<LeasedKeys> {
         @Override
-        public Leases convert(String text) {
+        public LeasedKeys convert(String text) {
             try {
                 return switch (text) {
-                    case "skip" -> Leases.SKIP;
-                    case "forever" -> Leases.FOREVER;
-                    default -> Leases.expiringAfter(new Durations.Lifetimes().convert(text));
+                    case "skip" -> LeasedKeys.SKIP;
+                    case "forever" -> LeasedKeys.FOREVER;
+                    default -> LeasedKeys.expiringAfter(new Durations.Lifetimes().convert(text));
                 };
             } catch (TypeConversionException noTime) {
                 throw new TypeConversionException("'" + text + "' is not skip, forever, or a time such as 60s");

@@ -9,7 +9,7 @@ import io.balsa.model.Advice;
 import io.balsa.model.PeerAddress;
 import io.balsa.model.Scope;
 import io.balsa.model.ShardSet;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.show.Answer;
 import io.balsa.show.ClusterView;
 import io.balsa.show.Covers;

@@ -1,7 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.cli.failure.Failure;
-import io.balsa.config.file.Spelling;
+import io.balsa.config.Spelling;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;

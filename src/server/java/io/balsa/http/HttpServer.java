@@ -6,7 +6,7 @@ import io.balsa.client.Connection;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
 import io.balsa.client.delivery.InFlightRequests;
-import io.balsa.client.link.LocalFirstDialer;
+import io.balsa.client.dialer.LocalFirstDialer;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;

@@ -1,8 +1,8 @@
 package io.balsa.launcher;
 
 import io.balsa.InternalApi;
-import io.balsa.tls.SharedSecret;
-import io.balsa.tls.UnusableFileException;
+import io.balsa.tls.keys.SharedSecret;
+import io.balsa.tls.keys.UnusableFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 

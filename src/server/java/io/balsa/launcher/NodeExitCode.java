@@ -9,7 +9,7 @@ import io.balsa.model.UnknownEntryException;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.storage.StorageException;
-import io.balsa.tls.UnusableFileException;
+import io.balsa.tls.keys.UnusableFileException;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.remote.RemoteTransportException;
 

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.MalformedException;
-import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockFormatException;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.model.MachineAddress;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.RecordComponent;

@@ -1,7 +1,7 @@
 package io.balsa.show;
 
 import io.balsa.InternalApi;
-import io.balsa.lock.LockState;
+import io.balsa.lock.protocol.LockState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

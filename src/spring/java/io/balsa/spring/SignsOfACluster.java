@@ -2,7 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.MachineClient;
-import io.balsa.config.file.Spelling;
+import io.balsa.config.Spelling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

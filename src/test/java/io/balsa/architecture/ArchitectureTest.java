@@ -28,7 +28,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.InternalApi;
 import io.balsa.Raft;
 import io.balsa.client.delivery.UrgentRequests;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.testkit.TestClusterExtension;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,10 +3,12 @@ package io.balsa.architecture;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 
-/** Selects the classes of the published modules, without tests and simulator. */
+/** Selects the classes of the published modules once each, without tests and simulator. */
 final class Production implements ImportOption {
     @Override
     public boolean includes(Location location) {
-        return !location.contains("/test-classes/") && !location.contains("/io/balsa/sim/");
+        return !location.contains("/test-classes/")
+                && !location.contains("/io/balsa/sim/")
+                && !location.contains("/balsa-client-");
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.ClientProcess.Result;
 import io.balsa.client.UnavailableException;
 import io.balsa.coordination.CoordinationMachines;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.model.MachineAddress;
 import io.balsa.released.Levels;
 import org.junit.jupiter.api.Tag;

@@ -23,7 +23,7 @@ import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.LogPage;

@@ -7,7 +7,7 @@ import io.balsa.config.ClientSettings;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminQuestion.Plain;
 import io.balsa.protocol.AdminRequest;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;

@@ -27,7 +27,7 @@ final class CallbackThreadTest {
             answer.complete(i);
         }
 
-        callbacks.awaitCallbacks(LIMIT);
+        callbacks.await(LIMIT);
 
         assertThat(order).isEqualTo(IntStream.range(0, 1000).boxed().toList());
         assertThat(callbacks.isCurrentThread()).isFalse();
@@ -74,7 +74,7 @@ final class CallbackThreadTest {
         first.complete(new byte[0]);
 
         assertThat(fullInCallback).succeedsWithin(LIMIT).isEqualTo(true);
-        callbacks.awaitCallbacks(LIMIT);
+        callbacks.await(LIMIT);
         assertThat(callbacks.isFull()).isFalse();
     }
 }

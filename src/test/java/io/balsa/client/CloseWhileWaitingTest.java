@@ -131,7 +131,7 @@ final class CloseWhileWaitingTest {
     /** The client's thread is between an answer and the next timer, so neither of them is open. */
     @Test
     void aSetOfAShareWhoseSurveyIsJustBeingAnswered() {
-        Connection share = connection.runtime().share();
+        Connection share = connection.share();
         serversAreKnown = new CompletableFuture<>();
         CompletableFuture<Shards> set = share.shards("orders").toCompletableFuture();
         CompletableFuture<Void> isPreempted = new CompletableFuture<>();
@@ -152,7 +152,7 @@ final class CloseWhileWaitingTest {
     @Test
     void eventsOfAShareWhoseReaderIsBeingAdded() {
         record Shipped(String order) {}
-        Connection share = connection.runtime().share();
+        Connection share = connection.share();
         var events = TypedClient.of(share).events("mail", Shipped.class).next(LONG);
 
         share.close();
@@ -178,10 +178,9 @@ final class CloseWhileWaitingTest {
         connection.close();
 
         var inCallback = connection
-                .runtime()
                 .timers()
                 .completeAfter(new CompletableFuture<>(), null, LONG)
-                .thenApply(over -> connection.runtime().isInCallback());
+                .thenApply(over -> connection.callbacks().isCurrentThread());
 
         assertThat(inCallback).isCompletedWithValue(false);
     }
@@ -213,7 +212,7 @@ final class CloseWhileWaitingTest {
     }
 
     private void awaitCallbacks() {
-        Waiting.join(connection.runtime().stageForProgram(CompletableFuture.completedFuture("callbacks have run")));
+        Waiting.join(connection.callbacks().completing(CompletableFuture.completedFuture("callbacks have run")));
     }
 
     private void closeFails(CompletionStage<?> stage, Class<? extends Exception> expected) {

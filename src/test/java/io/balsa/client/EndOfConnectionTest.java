@@ -29,7 +29,7 @@ final class EndOfConnectionTest {
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final Connection connection = ConnectionRuntime.owning(
             new Silent(), new RequestQueue(new ClientSettings(LONG, 8, 1 << 20, 1 << 20, 100, false), nanos::get));
-    private final Timers timers = connection.runtime().direct().runtime().timers();
+    private final Timers timers = connection.runtime().timers();
     private int surveys;
 
     private final class Silent extends UnusedTransport {
@@ -63,7 +63,7 @@ final class EndOfConnectionTest {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Void> examined = new CompletableFuture<>();
         CompletableFuture<Void> own = new CompletableFuture<>();
-        CompletionStage<Void> stage = connection.runtime().stageForProgram(own);
+        CompletionStage<Void> stage = connection.callbacks().completing(own);
         Future<?> _ = timers.after(Duration.ZERO, () -> {
             begun.complete(null);
             Waits.uninterruptibly(examined, Duration.ofMillis(300));
@@ -91,18 +91,18 @@ final class EndOfConnectionTest {
 
     @Test
     void aShareForgetsASubscriptionThatHasEnded() {
-        Connection share = connection.runtime().share();
-        int before = share.runtime().timers().running();
+        Connection share = connection.share();
+        int before = share.timers().running();
         share.subscribe(1).close();
         assertThat(subscribers.get(0).cancelled()).isDone();
         subscribers.get(0).ended().accept(new Outcome.Done<>(null));
 
-        assertThat(share.runtime().timers().running()).isEqualTo(before);
+        assertThat(share.timers().running()).isEqualTo(before);
     }
 
     @Test
     void closingAShareCancelsItsSubscription() {
-        Connection share = connection.runtime().share();
+        Connection share = connection.share();
         CompletionStage<?> next = share.subscribe(1).next(Waiting.LIMIT);
         assertThat(subscribers.get(0).cancelled()).isNotDone();
 
@@ -115,8 +115,10 @@ final class EndOfConnectionTest {
     /** All shares of a connection use the clients of shards that the first of them has opened. */
     @Test
     void aShardStillAsksWhetherItsSetExistsWhenTheShareThatOpenedItIsClosed() {
-        Connection share = connection.runtime().share();
-        Connection shard = share.runtime().ofShard(new Target("c", "orders-0"), new ShardSet("orders", 1, 3));
+        Connection share = connection.share();
+        Connection shard = share.runtime()
+                .ofShard(new Target("c", "orders-0"), new ShardSet("orders", 1, 3))
+                .direct();
         share.close();
         nanos.addAndGet(LONG.toNanos());
 

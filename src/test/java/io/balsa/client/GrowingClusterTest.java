@@ -201,7 +201,9 @@ final class GrowingClusterTest {
 
     private Connection shard(int number) {
         ShardSet set = new ShardSet("wallets", 3, 3);
-        return main.runtime().ofShard(new Target("shop", set.group(number)), set);
+        return main.runtime()
+                .ofShard(new Target("shop", set.group(number)), set)
+                .direct();
     }
 
     private void assertServed(Connection group) {

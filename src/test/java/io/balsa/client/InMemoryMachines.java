@@ -77,7 +77,8 @@ public final class InMemoryMachines {
 
     /** Returns a connection for sessions, which has another clock and other timers. */
     public Connection connectionIn(ClientEnvironment environment) {
-        return ConnectionRuntime.borrowing(connection.runtime().transport(), new RequestQueue(SETTINGS, environment));
+        return new ConnectionRuntime(connection.runtime().transport(), new RequestQueue(SETTINGS, environment))
+                .direct();
     }
 
     /** Returns a client whose stages complete on a thread for callbacks, as those of a node do. */

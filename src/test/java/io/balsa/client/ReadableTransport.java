@@ -28,7 +28,7 @@ final class ReadableTransport extends ActorTransport {
     }
 
     static Connection open(ActorRef<Object> client, RequestQueue requestQueue) {
-        return ConnectionRuntime.borrowing(new ReadableTransport(client), requestQueue);
+        return new ConnectionRuntime(new ReadableTransport(client), requestQueue).direct();
     }
 
     @Override

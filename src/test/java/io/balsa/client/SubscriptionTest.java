@@ -190,7 +190,7 @@ final class SubscriptionTest {
 
     @Test
     void aSubscriptionEndsWithItsShareOfAConnection() {
-        Connection share = connection.runtime().share();
+        Connection share = connection.share();
         CompletionStage<List<LogEntry>> next = share.subscribe(3).next(LIMIT);
         subscribedFrom(3);
 
@@ -202,7 +202,7 @@ final class SubscriptionTest {
 
     @Test
     void aClosedClientGivesNoEntriesAlthoughTheSubscriptionHasEndedFirst() throws Exception {
-        Connection share = connection.runtime().share();
+        Connection share = connection.share();
         LogSubscription log = share.subscribe(3);
         deliver(subscribedFrom(3), server, 3, 4);
         Waiting.await("the entries", () -> log.generation().isPresent());

@@ -2,9 +2,14 @@ package io.balsa.lock;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.lock.LockCommand.Acquire;
-import io.balsa.lock.LockCommand.Announce;
-import io.balsa.lock.LockCommand.Release;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockCommand.Acquire;
+import io.balsa.lock.protocol.LockCommand.Announce;
+import io.balsa.lock.protocol.LockCommand.Release;
+import io.balsa.lock.protocol.LockFormatException;
+import io.balsa.lock.protocol.LockQuery;
+import io.balsa.lock.protocol.LockReply;
+import io.balsa.lock.protocol.LockState;
 import io.balsa.machine.SessionMachine.Origin;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

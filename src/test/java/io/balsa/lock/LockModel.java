@@ -1,9 +1,11 @@
 package io.balsa.lock;
 
-import io.balsa.lock.LockCommand.Acquire;
-import io.balsa.lock.LockCommand.Announce;
-import io.balsa.lock.LockCommand.Release;
-import io.balsa.lock.LockReply.Status;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockCommand.Acquire;
+import io.balsa.lock.protocol.LockCommand.Announce;
+import io.balsa.lock.protocol.LockCommand.Release;
+import io.balsa.lock.protocol.LockReply;
+import io.balsa.lock.protocol.LockReply.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,11 @@ package io.balsa.lock;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.lock.LockReply.Status;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockFormatException;
+import io.balsa.lock.protocol.LockReply;
+import io.balsa.lock.protocol.LockReply.Status;
+import io.balsa.lock.protocol.LockState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

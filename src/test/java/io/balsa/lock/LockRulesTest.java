@@ -6,12 +6,14 @@ import static io.balsa.lock.LockHarness.texts;
 import static io.balsa.lock.LockHarness.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.lock.LockCommand.Acquire;
-import io.balsa.lock.LockCommand.Announce;
-import io.balsa.lock.LockCommand.Release;
-import io.balsa.lock.LockCommand.ReleaseFor;
-import io.balsa.lock.LockCommand.Renew;
-import io.balsa.lock.LockReply.Status;
+import io.balsa.lock.protocol.LockCommand.Acquire;
+import io.balsa.lock.protocol.LockCommand.Announce;
+import io.balsa.lock.protocol.LockCommand.Release;
+import io.balsa.lock.protocol.LockCommand.ReleaseFor;
+import io.balsa.lock.protocol.LockCommand.Renew;
+import io.balsa.lock.protocol.LockReply;
+import io.balsa.lock.protocol.LockReply.Status;
+import io.balsa.lock.protocol.LockState;
 import io.balsa.machine.SessionMachine;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
 import io.balsa.protocol.reply.ClientReply.Submitted;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
 import io.balsa.protocol.AdminQuestion.Plain;
-import io.balsa.protocol.AdminRequest.Members;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

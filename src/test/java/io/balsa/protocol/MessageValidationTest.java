@@ -19,7 +19,7 @@ final class MessageValidationTest {
     @Test
     void aNameThatIsRepeatedCountsOnce() {
         List<String> many = Collections.nCopies(1000, "n1");
-        AdminRequest.Members members = new AdminRequest.Members(Map.of(), many, many, List.of("n3"), many, false);
+        Members members = new Members(Map.of(), many, many, List.of("n3"), many, false);
 
         assertThat(members.promote()).containsExactly("n1");
         assertThat(members.demote()).containsExactly("n1");
@@ -32,7 +32,7 @@ final class MessageValidationTest {
         String[] many = new String[1000];
         Arrays.setAll(many, i -> "node-with-a-long-name-" + i);
 
-        assertThatThrownBy(() -> AdminRequest.Members.removing(many)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Members.removing(many)).isInstanceOf(IllegalArgumentException.class);
     }
 
     /** Otherwise the leader would fail on it. */
@@ -40,9 +40,9 @@ final class MessageValidationTest {
     void aNullNameIsRefused() {
         List<String> none = Arrays.asList("n1", null);
 
-        assertThatThrownBy(() -> new AdminRequest.Members(Map.of(), none, List.of(), List.of(), List.of(), false))
+        assertThatThrownBy(() -> new Members(Map.of(), none, List.of(), List.of(), List.of(), false))
                 .isInstanceOf(NullPointerException.class);
-        assertThatThrownBy(() -> AdminRequest.Members.adding(Collections.singletonMap("n1", null)))
+        assertThatThrownBy(() -> Members.adding(Collections.singletonMap("n1", null)))
                 .isInstanceOf(NullPointerException.class);
     }
 

@@ -222,9 +222,8 @@ public final class SampleMessages {
     }
 
     private List<Object> changes() {
-        AdminRequest.Members adding = AdminRequest.Members.adding(Map.of("n4", "pekko://raft@h:4/user/raft"));
-        AdminRequest.Members removing =
-                AdminRequest.Members.removing("n1", "n2").forced();
+        Members adding = Members.adding(Map.of("n4", "pekko://raft@h:4/user/raft"));
+        Members removing = Members.removing("n1", "n2").forced();
         return List.of(
                 new AdminRequest.ChangeMembers(TARGET, 1, probe(), adding),
                 new AdminRequest.ChangeMembers(TARGET, 1, probe(), removing),

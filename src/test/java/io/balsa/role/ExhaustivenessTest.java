@@ -15,6 +15,7 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
@@ -126,7 +127,7 @@ final class ExhaustivenessTest {
                 new AdminRequest.GetStatus(TARGET, 1, operator.getRef()),
                 new AdminRequest.GetCondition(TARGET, 1, operator.getRef()),
                 new AdminRequest.Transfer(TARGET, 1, operator.getRef(), Optional.of("n9")),
-                new AdminRequest.ChangeMembers(TARGET, 1, operator.getRef(), AdminRequest.Members.promoting("n9")),
+                new AdminRequest.ChangeMembers(TARGET, 1, operator.getRef(), Members.promoting("n9")),
                 new AdminRequest.GetLog(TARGET, 1, operator.getRef(), 1, 2)));
         samples.addAll(requests());
         samples.addAll(ofReplicas());

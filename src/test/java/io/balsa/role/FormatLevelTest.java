@@ -23,6 +23,7 @@ import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -248,8 +249,7 @@ final class FormatLevelTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));
-        server.tell(new AdminRequest.ChangeMembers(
-                TARGET, 1, operator.ref(), AdminRequest.Members.adding(Map.of("n4", ADDRESS))));
+        server.tell(new AdminRequest.ChangeMembers(TARGET, 1, operator.ref(), Members.adding(Map.of("n4", ADDRESS))));
 
         MembersChanged answer = (MembersChanged) operator.receiveMessage();
         assertThat(answer.refusal()).contains(MembersChanged.Refusal.NOT_CAUGHT_UP);

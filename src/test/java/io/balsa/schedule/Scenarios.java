@@ -1,7 +1,7 @@
 package io.balsa.schedule;
 
+import io.balsa.dispatch.SharingScenario;
 import io.balsa.http.tunnel.OutboxScenario;
-import io.balsa.threads.SharingScenario;
 import java.util.List;
 import java.util.function.Function;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadPoolExecutor;
  * Fray hangs on a {@code Condition} that it has not seen being created.
  */
 public final class SharedPools {
-    private static final List<String> OWNERS = List.of("io.balsa.threads.TimerThread", "io.balsa.threads.Borrower");
+    private static final List<String> OWNERS = List.of("io.balsa.threads.TimerThread", "io.balsa.dispatch.Borrower");
 
     private SharedPools() {}
 

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.disk.SimDisk;
 import io.balsa.sim.fixture.ClusterServer;

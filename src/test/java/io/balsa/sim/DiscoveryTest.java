@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.config.Discovery;
 import io.balsa.model.AddressPattern;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.PreVote;
 import io.balsa.sim.cluster.Cluster;
 import java.time.Duration;

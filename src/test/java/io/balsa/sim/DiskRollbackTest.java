@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.disk.SimDisk;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.LogGapException;
 import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.cluster.ProgramProcess;
 import io.balsa.sim.fixture.ClusterEnvironment;

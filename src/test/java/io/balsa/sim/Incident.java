@@ -9,7 +9,7 @@ import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.sim.checks.ClientHistory;
@@ -142,7 +142,7 @@ final class Incident {
     /** Adds the spare as a member without a vote. */
     NodeId addLearner() {
         cluster.members().start(spare);
-        AdminRequest.Members change = AdminRequest.Members.adding(Map.of(spare.name(), Cluster.address(spare)));
+        Members change = Members.adding(Map.of(spare.name(), Cluster.address(spare)));
         insist(
                 () -> cluster.members().newest().isMember(spare),
                 server -> cluster.members().adminClient().change(server, change),

@@ -3,7 +3,7 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.coordination.CoordinationMachines;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;

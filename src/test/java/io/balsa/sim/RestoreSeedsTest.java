@@ -3,9 +3,9 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.coordination.CoordinationMachines;
-import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
-import io.balsa.lock.LockReply;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockFormatException;
+import io.balsa.lock.protocol.LockReply;
 import io.balsa.model.Configuration;
 import io.balsa.model.MachineAddress;
 import io.balsa.sim.cluster.Cluster;

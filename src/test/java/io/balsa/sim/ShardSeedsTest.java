@@ -6,7 +6,7 @@ import io.balsa.config.Settings;
 import io.balsa.model.NodeId;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Members;
 import io.balsa.sim.network.NetworkConditions;
 import io.balsa.sim.network.SimNetwork;
 import io.balsa.sim.server.SimEnvironment;
@@ -230,7 +230,7 @@ final class ShardSeedsTest {
             List<String> all =
                     cluster.nodes().stream().map(node -> node.id().name()).toList();
             switch (random.nextInt(6)) {
-                case 0 -> operator.change(any(set.groups()), AdminRequest.Members.removing(one.get(0)));
+                case 0 -> operator.change(any(set.groups()), Members.removing(one.get(0)));
                 case 1 -> operator.ask(SimEnvironment.GROUP, new AdminQuestion.MoveShards(all, List.of(), false));
                 case 2 -> operator.ask(SimEnvironment.GROUP, new AdminQuestion.MoveShards(List.of(), all, false));
                 default ->

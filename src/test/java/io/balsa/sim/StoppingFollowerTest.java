@@ -5,8 +5,8 @@ import static io.balsa.sim.cluster.Cluster.S2;
 import static io.balsa.sim.cluster.Cluster.S3;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.protocol.AdminRequest.Members;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.cluster.Cluster;
 import java.time.Duration;

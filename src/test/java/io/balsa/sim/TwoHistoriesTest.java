@@ -12,7 +12,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.History;
 import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.ClientReply;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.balsa.tls.keys.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.balsa.tls;
 
+import io.balsa.tls.keys.TlsFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -67,12 +68,12 @@ public final class CertificateAuthority {
     }
 
     /** Creates an intermediate authority that may sign only the URIs of this domain. */
-    CertificateAuthority belowForUris(String intermediate, String domain) {
+    public CertificateAuthority belowForUris(String intermediate, String domain) {
         return constrained(intermediate, der(0x86, domain.getBytes(StandardCharsets.US_ASCII)));
     }
 
     /** Creates an intermediate authority that may sign only the host names of this domain. */
-    CertificateAuthority belowForHosts(String intermediate, String domain) {
+    public CertificateAuthority belowForHosts(String intermediate, String domain) {
         return constrained(intermediate, der(0x82, domain.getBytes(StandardCharsets.US_ASCII)));
     }
 

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.tls.CertificateEnd.Use;
+import io.balsa.tls.keys.CertificateEnd;
+import io.balsa.tls.keys.CertificateEnd.Use;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.balsa.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.tls.keys.KeyFiles;
+import io.balsa.tls.keys.TlsSettings;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.math.BigInteger;

@@ -2,6 +2,7 @@ package io.balsa.testkit;
 
 import com.typesafe.config.Config;
 import io.balsa.Raft;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
@@ -15,7 +16,6 @@ import io.balsa.role.NodeView;
 import io.balsa.role.RaftNode;
 import io.balsa.shard.LocalShards;
 import io.balsa.startup.ActorSystemStarter;
-import io.balsa.threads.ActorLog;
 import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.balsa.client.delivery;
 
 import io.balsa.InternalApi;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Urgency;

@@ -193,7 +193,7 @@ public abstract class Endpoint {
      * the client probes it at short intervals again. This happens only once in a while, because the client may be
      * the only one that cannot reach it.
      */
-    void onNamedAsLeader(long now) {
+    public void onNamedAsLeader(long now) {
         if (!answers(now) && (!named || now - namedAt >= RESTART_INTERVAL)) {
             named = true;
             namedAt = now;
@@ -216,7 +216,7 @@ public abstract class Endpoint {
     }
 
     /** Records that the server is probed. */
-    void probed(long now) {
+    public void probed(long now) {
         asked = probed && now - probedAt < RESET_AFTER ? asked + 1 : 0;
         askingSince = probed && now - probedAt < pause(now) + BREAK ? askingSince : now;
         probed = true;
@@ -225,7 +225,7 @@ public abstract class Endpoint {
     }
 
     /** Records a question that the server should answer at once. It does not delay the next probe. */
-    void owesAnswer(long now) {
+    public void owesAnswer(long now) {
         unansweredSince = unanswered == 0 ? now : unansweredSince;
         unanswered++;
     }

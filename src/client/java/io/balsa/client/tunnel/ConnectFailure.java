@@ -1,8 +1,8 @@
 package io.balsa.client.tunnel;
 
 import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.tls.SecretTrustManager;
-import io.balsa.tls.TlsFiles;
+import io.balsa.tls.keys.SecretTrustManager;
+import io.balsa.tls.keys.TlsFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.config.HttpEndpoint;
-import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.keys.ClientCredentials;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.balsa.client.tunnel;
 
 import io.balsa.config.HttpEndpoint;
-import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.keys.ClientCredentials;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.balsa.model.HostName;
 import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
-import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.keys.ClientCredentials;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package io.balsa.client.tunnel;
 
 import io.balsa.InternalApi;
 import io.balsa.config.HttpEndpoint;
-import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.keys.ClientCredentials;
 
 /** Creates the sockets of a client on HTTP. A simulation has its own. */
 @InternalApi

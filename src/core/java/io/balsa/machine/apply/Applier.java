@@ -1,6 +1,8 @@
 package io.balsa.machine.apply;
 
 import io.balsa.InternalApi;
+import io.balsa.dispatch.ActorLog;
+import io.balsa.dispatch.SharingExecutor;
 import io.balsa.machine.context.ApplierContext;
 import io.balsa.machine.context.ApplierMessage;
 import io.balsa.machine.context.ApplierParts;
@@ -23,8 +25,6 @@ import io.balsa.model.Snapshot;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Local;
-import io.balsa.threads.ActorLog;
-import io.balsa.threads.SharingExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

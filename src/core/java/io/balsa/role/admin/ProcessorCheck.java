@@ -1,11 +1,11 @@
 package io.balsa.role.admin;
 
 import io.balsa.InternalApi;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.measure.Measures;
 import io.balsa.measure.TimerDelays;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;

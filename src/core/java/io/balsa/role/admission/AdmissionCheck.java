@@ -2,13 +2,13 @@ package io.balsa.role.admission;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.ArteryLink;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import io.balsa.model.PeerAddress;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
 import java.util.ArrayList;
 import java.util.Collections;

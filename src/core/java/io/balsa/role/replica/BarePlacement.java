@@ -4,6 +4,7 @@ import io.balsa.InternalApi;
 import io.balsa.model.ShardSet;
 import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.state.Node;
@@ -46,7 +47,7 @@ public record BarePlacement(Node node) implements Placement {
     }
 
     @Override
-    public Optional<String> objectionTo(AdminRequest.Members change) {
+    public Optional<String> objectionTo(Members change) {
         return sets().filter(any -> !change.remove().isEmpty()).map(any -> noShards());
     }
 

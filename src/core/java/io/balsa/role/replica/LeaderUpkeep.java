@@ -10,6 +10,7 @@ import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.role.state.Node;
 import io.balsa.role.state.Replica;
@@ -244,7 +245,7 @@ final class LeaderUpkeep implements Replica.Upkeep {
     }
 
     @Override
-    public Optional<String> objectionToChange(AdminRequest.Members change) {
+    public Optional<String> objectionToChange(Members change) {
         return own.placement.objectionTo(change);
     }
 

@@ -10,6 +10,7 @@ import io.balsa.model.Sharding;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.MachineCode;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.role.state.Node;
@@ -110,7 +111,7 @@ public interface Placement {
     }
 
     /** Returns why an operator must not make this change of members; empty if nothing here speaks against it. */
-    Optional<String> objectionTo(AdminRequest.Members change);
+    Optional<String> objectionTo(Members change);
 
     /** Returns the members that a leader is to move this group to. */
     default Optional<Replica.Destination> destination(Replica.Upkeep leader) {

@@ -2,6 +2,7 @@ package io.balsa.role.state;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.measure.Measures;
 import io.balsa.model.Advice;
 import io.balsa.model.Configuration;
@@ -26,7 +27,6 @@ import io.balsa.role.peer.Peers;
 import io.balsa.role.time.Clock;
 import io.balsa.storage.HardState;
 import io.balsa.storage.Storage;
-import io.balsa.threads.ActorLog;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

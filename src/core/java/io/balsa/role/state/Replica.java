@@ -8,6 +8,7 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import java.util.List;
 import java.util.Map;
@@ -176,7 +177,7 @@ public interface Replica {
         boolean isProven(NodeId learner);
 
         /** Returns why an operator must not make this change of members; empty if nothing here speaks against it. */
-        Optional<String> objectionToChange(AdminRequest.Members change);
+        Optional<String> objectionToChange(Members change);
 
         /** Returns the members that this group is to move to; empty if it is to stay as it is. */
         Optional<Destination> destination();

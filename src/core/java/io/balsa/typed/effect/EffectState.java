@@ -194,8 +194,8 @@ public final class EffectState implements KeptEffects {
     public EffectReport report(BoundHandlers handlers, long now) {
         SortedPairs pairs = handlers.pairs();
         boolean needsDate = handlers.readsDate() || summary.nextDatedTimer != NEVER;
-        List<String> setAside = Timers.setAsideIn(pairs).stream()
-                .map(pair -> Timers.Fired.in(pair).name())
+        List<String> setAside = MachineTimers.setAsideIn(pairs).stream()
+                .map(pair -> MachineTimers.Fired.in(pair).name())
                 .toList();
         return new EffectReport(
                 host.name,
@@ -240,7 +240,7 @@ public final class EffectState implements KeptEffects {
     public void migrateTimers(
             SortedPairs.Mutable pairs, UnaryOperator<byte[]> migration, Predicate<byte[]> hasNewHandler) {
         EffectSummary next = summary.copy();
-        Timers timers = new Timers(new CountedPairs(pairs, next), next);
+        MachineTimers timers = new MachineTimers(new CountedPairs(pairs, next), next);
         timers.migrate(migration);
         timers.resume(hasNewHandler);
         next.save(pairs);

@@ -40,9 +40,9 @@ final class EffectStep {
     private final HostFacts host;
     private final long date;
     private final CountedPairs pairs;
-    private final Timers timers;
+    private final MachineTimers timers;
     private final Stash stash;
-    private final Events events;
+    private final EventLog events;
 
     /** The keys whose commands will run again. */
     private final Deque<byte[]> unstashed = new ArrayDeque<>();
@@ -74,9 +74,9 @@ final class EffectStep {
         this.host = host;
         this.date = summary.date.at(entry.time());
         this.pairs = new CountedPairs(handlers.pairs(), summary);
-        this.timers = new Timers(pairs, summary);
+        this.timers = new MachineTimers(pairs, summary);
         this.stash = new Stash(pairs, summary, host.rules.tracksClients());
-        this.events = new Events(pairs, summary, entry);
+        this.events = new EventLog(pairs, summary, entry);
     }
 
     EffectSummary summary() {
@@ -138,8 +138,8 @@ final class EffectStep {
         boolean isWatched = pairs.exchange(Keys.of(Keys.SESSION, entry.session(), 0), null) != null;
         stash.sessionEnded(entry.session(), entry.time());
         if (isWatched && turn == Turn.SKIP) {
-            boolean hasFailed = isSkipped(new Timers.Fired(entry.session(), "", Keys.NO_VALUE));
-            timers.sessionEnded(entry.session(), hasFailed ? Timers.SET_ASIDE : entry.time());
+            boolean hasFailed = isSkipped(new MachineTimers.Fired(entry.session(), "", Keys.NO_VALUE));
+            timers.sessionEnded(entry.session(), hasFailed ? MachineTimers.SET_ASIDE : entry.time());
         } else if (isWatched) {
             timers.sessionEnded(entry.session(), entry.time());
             expire(turn);
@@ -158,7 +158,7 @@ final class EffectStep {
         }
     }
 
-    private boolean isSkipped(Timers.Fired timer) {
+    private boolean isSkipped(MachineTimers.Fired timer) {
         return timer.hashIn(host.name) == host.skipCause.orElseThrow().timer();
     }
 
@@ -209,7 +209,7 @@ final class EffectStep {
         }
     }
 
-    private void fire(Timers.Fired due) {
+    private void fire(MachineTimers.Fired due) {
         Origin origin = new Origin(entry.index(), entry.time(), due.session());
         boolean hasReturned = false;
         try {

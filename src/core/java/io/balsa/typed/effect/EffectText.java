@@ -28,8 +28,9 @@ public final class EffectText {
             texts.put("event " + Keys.firstNumber(key), from(KeptEvents.recordIn(value), value));
         } else if (key[0] == Keys.ANSWER) {
             texts.put("answer to index " + Keys.firstNumber(key), from(Stash.REPLY_AT, value));
-        } else if ((key[0] == Keys.TIMER || key[0] == Keys.DATED_TIMER) && key[Timers.KIND_AT] == Timers.OF_KEY) {
-            String name = Keys.textIn(Arrays.copyOfRange(key, Timers.KIND_AT + 1, key.length));
+        } else if ((key[0] == Keys.TIMER || key[0] == Keys.DATED_TIMER)
+                && key[MachineTimers.KIND_AT] == MachineTimers.OF_KEY) {
+            String name = Keys.textIn(Arrays.copyOfRange(key, MachineTimers.KIND_AT + 1, key.length));
             long due = Keys.firstNumber(key);
             String when = key[0] == Keys.TIMER
                     ? "log time " + due

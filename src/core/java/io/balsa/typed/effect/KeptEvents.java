@@ -22,7 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the events and their readers. {@link Events} changes them. Any thread may use it on pairs that stay. */
+/** Reads the events and their readers. {@link EventLog} changes them. Any thread may use it on pairs that stay. */
 final class KeptEvents {
 
     /** An event's value begins with its number, its index, its time and the version. Its date may follow. */

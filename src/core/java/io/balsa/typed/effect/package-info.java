@@ -8,7 +8,7 @@
  *
  * <p>{@link io.balsa.typed.effect.EffectState} is the door for the machine and its host. Each entry that concerns the
  * effects is one {@code EffectStep}, which calls the handlers and carries out their {@link
- * io.balsa.typed.effect.Action actions} with {@code Timers}, {@code Stash} and {@code Events}.
+ * io.balsa.typed.effect.Action actions} with {@code MachineTimers}, {@code Stash} and {@code EventLog}.
  *
  * <p>The first byte of a key says what a pair is. Snapshots keep these bytes, so they must not change:
  *

@@ -21,8 +21,8 @@ public record Entry(
         String writer,
         String manifest,
         List<String> tags,
-        Optional<Payload> value,
-        Optional<Payload> metadata) {
+        Optional<Serialized> value,
+        Optional<Serialized> metadata) {
     /** Pekko's number of slices. */
     public static final int SLICES = 1024;
 
@@ -45,8 +45,8 @@ public record Entry(
             size += 2 + tag.length();
         }
         return size
-                + value.map(Payload::size).orElse(0)
-                + metadata.map(Payload::size).orElse(0);
+                + value.map(Serialized::size).orElse(0)
+                + metadata.map(Serialized::size).orElse(0);
     }
 
     Entry with(long number, List<String> newTags) {

@@ -45,7 +45,7 @@ final class Inspection {
     /** @param encoding "text" if the bytes are UTF-8, and otherwise "base64" */
     record Value(int serializer, String manifest, int size, String encoding, String data) {}
 
-    static IdList list(History history, StoreView view, ListIds list) {
+    static IdList list(EntityLog history, StoreView view, ListIds list) {
         List<Id> ids = history.headsAfter(view, list.after())
                 .limit(MOST_IDS + 1)
                 .map(row -> new Id(row.key(), row.value().highest()))
@@ -53,7 +53,7 @@ final class Inspection {
         return new IdList(ids.stream().limit(MOST_IDS).toList(), ids.size() > MOST_IDS);
     }
 
-    static EventList show(History history, StoreView view, ShowEvents show) {
+    static EventList show(EntityLog history, StoreView view, ShowEvents show) {
         Kind kind = show.of().orElse(Kind.EVENTS);
         Entries page =
                 history.read(view, new ReadEntity(kind, show.id(), show.after().orElse(0L), Long.MAX_VALUE));
@@ -72,7 +72,7 @@ final class Inspection {
                 entry.value().map(Inspection::shown));
     }
 
-    private static Value shown(Payload payload) {
+    private static Value shown(Serialized payload) {
         byte[] bytes = Arrays.copyOf(payload.bytes(), Math.min(payload.bytes().length, MOST_SHOWN));
         String text = new String(bytes, UTF_8);
         boolean isText = Arrays.equals(text.getBytes(UTF_8), bytes);

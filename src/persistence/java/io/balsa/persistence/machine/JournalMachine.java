@@ -36,8 +36,8 @@ public final class JournalMachine extends TypedDiskMachine {
     @InternalApi
     public static final Codecs CODECS = new BinaryCodecs();
 
-    private final History events = new History("events", this::table);
-    private final History states = new History("states", this::table);
+    private final EntityLog events = new EntityLog("events", this::table);
+    private final EntityLog states = new EntityLog("states", this::table);
     private final SnapshotTables snapshots = new SnapshotTables(this::table);
 
     /** Creates the state machine with nothing applied to it. */
@@ -76,11 +76,11 @@ public final class JournalMachine extends TypedDiskMachine {
         return new Highest(events.head(view, read.persistenceId()).highest(), view.generation());
     }
 
-    private History of(Kind kind) {
+    private EntityLog of(Kind kind) {
         return kind == Kind.EVENTS ? events : states;
     }
 
-    private History of(Optional<Kind> kind) {
+    private EntityLog of(Optional<Kind> kind) {
         return of(kind.orElse(Kind.EVENTS));
     }
 }

@@ -20,7 +20,7 @@ public final class SnapshotRequests {
             long timestamp,
             int serializer,
             String manifest,
-            Optional<Payload> metadata) {}
+            Optional<Serialized> metadata) {}
 
     /** Selects snapshots of one entity. All limits are inclusive. */
     public record Criteria(String persistenceId, long minNumber, long maxNumber, long minTime, long maxTime) {}

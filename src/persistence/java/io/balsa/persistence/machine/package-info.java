@@ -2,7 +2,7 @@
  * The state machine of the plug-ins for Pekko Persistence. It sees only bytes and needs no class of Pekko Persistence,
  * so a node of the distribution can run it.
  *
- * <p>Events and durable states are two instances of one structure, {@link io.balsa.persistence.machine.History}. Each
+ * <p>Events and durable states are two instances of one structure, {@link io.balsa.persistence.machine.EntityLog}. Each
  * entry is stored under an offset from a counter, with indexes by persistence id, entity type and tag. A durable state
  * is a history that keeps only the last entry of each id. {@link io.balsa.persistence.machine.SnapshotTables} keeps
  * snapshots in parts that fit into a command.

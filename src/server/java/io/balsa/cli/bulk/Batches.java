@@ -29,7 +29,7 @@ final class Batches {
 
     private final PerShard<RemoteKeys> shards;
     private final PerShard<Unsent> unsent;
-    private final Progress progress;
+    private final ProgressLine progress;
     private final Queue<InFlight> inFlight = new ArrayDeque<>();
 
     private int mostBytes;
@@ -49,7 +49,7 @@ final class Batches {
     private record InFlight(RemoteKeys.Sent sent, List<Part> parts) {}
 
     /** @param progress counts the writes that the cluster has confirmed */
-    Batches(RemoteKeys keys, Progress progress) {
+    Batches(RemoteKeys keys, ProgressLine progress) {
         this.shards = keys.shards();
         this.unsent = shards.map(any -> new Unsent());
         this.progress = progress;
@@ -132,7 +132,7 @@ final class Batches {
             confirm(submit(batch.subList(batch.size() / 2, batch.size())));
         } else {
             throw Failure.usage(
-                    "the key " + Progress.quoted(first.write().key()) + " and its value need "
+                    "the key " + ProgressLine.quoted(first.write().key()) + " and its value need "
                             + command(batch).encode().length + " bytes, more than raft.max-command-size of the nodes",
                     "leave it out, or raise that setting on all nodes");
         }

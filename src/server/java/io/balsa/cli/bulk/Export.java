@@ -49,7 +49,7 @@ public final class Export {
     private final PerShard<ConsistentScan.Group> stores;
     private final Output output;
     private final byte[] prefix;
-    private final Progress progress;
+    private final ProgressLine progress;
     private long ofSessions;
 
     public Export(RemoteKeys keys, PerShard<ConsistentScan.Group> stores, Output output, byte[] prefix) {
@@ -57,7 +57,7 @@ public final class Export {
         this.stores = stores;
         this.output = output;
         this.prefix = prefix.clone();
-        this.progress = Progress.of(output, "exporting", 0);
+        this.progress = ProgressLine.of(output, "exporting", 0);
     }
 
     /** Writes to standard output. A reader that goes away is a failure, because it does not have all keys. */
@@ -121,7 +121,7 @@ public final class Export {
     }
 
     private void write(Consumer<byte[]> out) {
-        Progress reading = Progress.of(output, "reading", 0);
+        ProgressLine reading = ProgressLine.of(output, "reading", 0);
         ConsistentScan scan = new ConsistentScan(stores, prefix, ConsistentScan.Purpose.EXPORT);
         try (KeyCopy copy =
                 KeyCopy.read(scan, output, part -> reading.add(part.pairs().size()))) {
@@ -166,14 +166,14 @@ public final class Export {
     }
 
     private void report() {
-        String leftOut = ofSessions == 0 ? "" : "; left out " + Progress.keys(ofSessions) + " that a session holds";
-        output.remark("exported " + Progress.keys(progress.done())
+        String leftOut = ofSessions == 0 ? "" : "; left out " + ProgressLine.keys(ofSessions) + " that a session holds";
+        output.remark("exported " + ProgressLine.keys(progress.done())
                 + keys.shard()
                         .or(() -> keys.shards().set().map(ShardSet::name))
                         .map(name -> " of " + name)
                         .orElse("") + leftOut);
         if (progress.done() + ofSessions == 0 && prefix.length > 0) {
-            output.remark("no key begins with " + Progress.quoted(prefix)
+            output.remark("no key begins with " + ProgressLine.quoted(prefix)
                     + "; the argument is a prefix without wildcards, and --file names a file");
         }
     }

@@ -47,7 +47,7 @@ public final class Import {
     public record Options(
             byte[] prefix,
             Optional<byte[]> toPrefix,
-            Optional<Leases> leases,
+            Optional<LeasedKeys> leases,
             Conflicts conflicts,
             boolean dryRun,
             boolean otherGroup) {}
@@ -85,7 +85,7 @@ public final class Import {
             }
             if (withOwnTime > 0) {
                 console.output()
-                        .remark("the time to live of " + Progress.keys(withOwnTime)
+                        .remark("the time to live of " + ProgressLine.keys(withOwnTime)
                                 + " with the same value stays as it is; --overwrite sets that of the input");
             }
             return answer();
@@ -93,7 +93,7 @@ public final class Import {
     }
 
     private void compare(SortedFile pairs, long selected) {
-        Progress progress = Progress.of(console.output(), "comparing", selected);
+        ProgressLine progress = ProgressLine.of(console.output(), "comparing", selected);
         PerShard<PresentPairs> present = PresentPairs.of(keys.shards());
         pairs.forEach(pair -> {
             Found found = count(pair, present.ofName(pair.key()).compare(pair));
@@ -132,8 +132,9 @@ public final class Import {
         if (hasConflict()) {
             throw new Failure(
                     ClientExitCode.UNSAFE,
-                    "this would overwrite " + Progress.keys(different) + " with another value or expiry, the first is "
-                            + Progress.quoted(firstDifferent) + "; nothing was imported",
+                    "this would overwrite " + ProgressLine.keys(different)
+                            + " with another value or expiry, the first is " + ProgressLine.quoted(firstDifferent)
+                            + "; nothing was imported",
                     "--dry-run lists them; choose --overwrite, --keep-existing, or --to-prefix PREFIX");
         }
     }
@@ -149,7 +150,7 @@ public final class Import {
         unchanged = 0;
         different = 0;
         withOwnTime = 0;
-        Batches batches = new Batches(keys, Progress.of(console.output(), "writing", toWrite));
+        Batches batches = new Batches(keys, ProgressLine.of(console.output(), "writing", toWrite));
         PerShard<PresentPairs> present = PresentPairs.of(keys.shards());
         pairs.forEach(pair -> {
             Found found = count(pair, present.ofName(pair.key()).compare(pair));
@@ -172,7 +173,7 @@ public final class Import {
     private static Answer differs(byte[] key) {
         Map<String, Object> json = new LinkedHashMap<>();
         Answer.put(json, "key", "keyEncoding", key);
-        return Answer.of(json, "differs: " + Progress.quoted(key));
+        return Answer.of(json, "differs: " + ProgressLine.quoted(key));
     }
 
     private Answer answer() {

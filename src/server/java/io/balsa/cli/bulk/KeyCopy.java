@@ -36,7 +36,7 @@ public final class KeyCopy implements AutoCloseable {
             throw failure;
         }
         scan.misplaced()
-                .ifPresent(key -> output.remark("warning: " + Progress.quoted(key)
+                .ifPresent(key -> output.remark("warning: " + ProgressLine.quoted(key)
                         + ", and perhaps more keys, were written to a chosen shard, where --set get does not"
                         + " look; see shards-operations.md#move-keys"));
         return copy;

@@ -92,20 +92,20 @@ final class PairReader {
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (withFlags > 0) {
-            warnings.add("Balsa has no flags: those of " + Progress.keys(withFlags) + " are not imported");
+            warnings.add("Balsa has no flags: those of " + ProgressLine.keys(withFlags) + " are not imported");
         }
         if (withoutFlags > 0) {
-            warnings.add("the values of " + Progress.keys(withoutFlags)
+            warnings.add("the values of " + ProgressLine.keys(withoutFlags)
                     + " without \"flags\" are decoded from base64, as in Consul; " + Format.LIST_OF_TEXTS
                     + "; if the keys are in base64 too, as those of etcd, into {\"kvs\": LIST}");
         }
         firstIgnoredField.ifPresent(field -> warnings.add("unknown fields are ignored, the first is " + quoted(field)));
         if (withNamespace > 0) {
-            warnings.add("Balsa has no namespaces or partitions: those of " + Progress.keys(withNamespace)
+            warnings.add("Balsa has no namespaces or partitions: those of " + ProgressLine.keys(withNamespace)
                     + " are not imported; --to-prefix keeps them apart");
         }
         if (missing > 0) {
-            warnings.add(input.name() + " seems to lack " + Progress.keys(missing)
+            warnings.add(input.name() + " seems to lack " + ProgressLine.keys(missing)
                     + ": a page says \"more\", and the next one does not continue it; get them without --limit");
         }
         if (!knowsExpiries) {
@@ -357,6 +357,6 @@ final class PairReader {
     }
 
     private static String quoted(String field) {
-        return Progress.quoted(field.getBytes(UTF_8));
+        return ProgressLine.quoted(field.getBytes(UTF_8));
     }
 }

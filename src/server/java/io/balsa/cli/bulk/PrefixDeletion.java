@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public record PrefixDeletion(RemoteKeys keys, Output output, byte[] prefix) {
     /** Removes the keys, and says how many there were. */
     public Answer run() {
-        Progress progress = Progress.of(output, "deleting", 0);
+        ProgressLine progress = ProgressLine.of(output, "deleting", 0);
         // Each key is deleted where it was found, even if that is not its own shard.
         for (RemoteKeys shard : keys.shards().ofPrefix(prefix).all()) {
             Batches batches = new Batches(shard, progress);
@@ -31,7 +31,7 @@ public record PrefixDeletion(RemoteKeys keys, Output output, byte[] prefix) {
 
     /** Says how many keys {@link #run} would remove. */
     public Answer count() {
-        Progress progress = Progress.of(output, "counting", 0);
+        ProgressLine progress = ProgressLine.of(output, "counting", 0);
         keys.shards()
                 .ofPrefix(prefix)
                 .all()
@@ -51,12 +51,14 @@ public record PrefixDeletion(RemoteKeys keys, Output output, byte[] prefix) {
 
     private Answer answer(long count, boolean dryRun) {
         if (count == 0 && prefix.length > 0 && prefix[prefix.length - 1] == '*') {
-            output.remark("no key begins with " + Progress.quoted(prefix) + "; leave out the *, which is no wildcard");
+            output.remark(
+                    "no key begins with " + ProgressLine.quoted(prefix) + "; leave out the *, which is no wildcard");
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ok", true);
         json.put("dryRun", dryRun);
         json.put("deleted", count);
-        return Answer.of(json, Long.toString(count), (dryRun ? "would delete " : "deleted ") + Progress.keys(count));
+        return Answer.of(
+                json, Long.toString(count), (dryRun ? "would delete " : "deleted ") + ProgressLine.keys(count));
     }
 }

@@ -17,7 +17,7 @@ final class Selection {
     private final int maxValueBytes;
     private final SortedFile sorted;
     private final Output output;
-    private final Progress progress;
+    private final ProgressLine progress;
     private final PairReader reader;
     private long selected;
     private long outside;
@@ -30,7 +30,7 @@ final class Selection {
         this.maxValueBytes = maxValueBytes;
         this.sorted = sorted;
         this.output = output;
-        this.progress = Progress.of(output, "reading", 0);
+        this.progress = ProgressLine.of(output, "reading", 0);
         this.reader = new PairReader(input, this::take);
     }
 
@@ -40,15 +40,15 @@ final class Selection {
         if (leased > 0 && options.leases().isEmpty()) {
             throw new Failure(
                     ClientExitCode.UNSAFE,
-                    "the input does not say when its keys with a lease or a session end: " + Progress.keys(leased)
-                            + ", the first is " + Progress.quoted(firstLeased) + "; nothing was imported",
+                    "the input does not say when its keys with a lease or a session end: " + ProgressLine.keys(leased)
+                            + ", the first is " + ProgressLine.quoted(firstLeased) + "; nothing was imported",
                     "--leases skip leaves them out, --leases 60s lets them expire, --leases forever lets them stay");
         }
         long skipped = progress.done() - selected - outside;
-        output.remark("read " + Progress.keys(progress.done())
+        output.remark("read " + ProgressLine.keys(progress.done())
                 + (outside == 0
                         ? ""
-                        : "; left out " + outside + " without the prefix " + Progress.quoted(options.prefix()))
+                        : "; left out " + outside + " without the prefix " + ProgressLine.quoted(options.prefix()))
                 + (skipped == 0 ? "" : "; left out " + skipped + " with a lease"));
         firstRenaming.ifPresent(output::remark);
         return selected;
@@ -81,12 +81,12 @@ final class Selection {
         long room = (long) maxValueBytes + Request.ROOM - Batches.bytesAlone(Import.command(renamed), onlyIfAbsent);
         if (room < 0) {
             throw BulkFailures.badInput(
-                    reader.place() + ": the value of " + Progress.quoted(pair.key()) + " has " + pair.value().length
+                    reader.place() + ": the value of " + ProgressLine.quoted(pair.key()) + " has " + pair.value().length
                             + " bytes, and at most " + (pair.value().length + room) + " are allowed",
                     JsonInput.RAISE_LIMIT);
         }
         if (selected == 0 && options.toPrefix().isPresent()) {
-            firstRenaming = Optional.of(Progress.quoted(pair.key()) + " becomes " + Progress.quoted(key));
+            firstRenaming = Optional.of(ProgressLine.quoted(pair.key()) + " becomes " + ProgressLine.quoted(key));
         }
         sorted.add(renamed);
         selected++;

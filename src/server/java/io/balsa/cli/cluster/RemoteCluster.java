@@ -32,7 +32,7 @@ import io.balsa.show.diagnosis.PortCheck;
 import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.TlsProbe;
-import io.balsa.tls.TlsSettings;
+import io.balsa.tls.keys.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -183,13 +183,11 @@ public final class RemoteCluster implements Cluster {
     public PerShard<Cluster> shards(ShardSet set) {
         return sets.computeIfAbsent(
                 set,
-                first -> Blocking.await(connection().runtime().connectionsOf(set.name()))
-                        .map((number, connection) -> {
-                            RemoteCluster shard =
-                                    new RemoteCluster(clusterAddresses.withNames(null, set.group(number)));
-                            shard.opening = CompletableFuture.completedFuture(connection);
-                            return shard;
-                        }));
+                first -> Blocking.await(connection().connectionsOf(set.name())).map((number, connection) -> {
+                    RemoteCluster shard = new RemoteCluster(clusterAddresses.withNames(null, set.group(number)));
+                    shard.opening = CompletableFuture.completedFuture(connection);
+                    return shard;
+                }));
     }
 
     @Override

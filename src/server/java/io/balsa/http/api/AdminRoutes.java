@@ -9,7 +9,7 @@ import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.model.PeerAddress;
 import io.balsa.model.Scope;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply.SnapshotTaken;
 import io.balsa.show.ClusterView;
 import io.balsa.show.MemberList;

@@ -87,8 +87,8 @@ public final class Gateway {
         return shards.computeIfAbsent(
                 group,
                 first -> new Gateway(
-                        connection.runtime().ofShard(shard, set),
-                        waiting.runtime().ofShard(shard, set),
+                        connection.runtime().ofShard(shard, set).direct(),
+                        waiting.runtime().ofShard(shard, set).direct(),
                         config,
                         executor));
     }
@@ -159,7 +159,7 @@ public final class Gateway {
 
     /** Opens a session that ends when it is not used for a time. */
     public CompletionStage<SessionOpened> openSession(Duration timeToLive) {
-        return supported(connection.openSession(timeToLive));
+        return supported(connection.runtime().openSession(timeToLive));
     }
 
     /** Returns how much of a time to live has certainly not passed for the cluster, by the clock of a client. */

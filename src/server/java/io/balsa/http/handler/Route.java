@@ -2,7 +2,7 @@ package io.balsa.http.handler;
 
 import io.balsa.InternalApi;
 import io.balsa.model.Scope;
-import io.balsa.tls.CertificateIdentity;
+import io.balsa.tls.keys.CertificateIdentity;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

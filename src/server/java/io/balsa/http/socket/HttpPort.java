@@ -2,7 +2,7 @@ package io.balsa.http.socket;
 
 import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
-import io.balsa.threads.ActorLog;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.threads.TimerThread;
 import io.balsa.tls.AdmittedConnections;
 import io.balsa.tls.CredentialFiles;

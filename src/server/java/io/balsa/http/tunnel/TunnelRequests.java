@@ -6,7 +6,7 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.client.delivery.RelayedRequest;
 import io.balsa.client.tunnel.Frame;
 import io.balsa.http.handler.Gateway;
-import io.balsa.http.waiting.Turns;
+import io.balsa.http.waiting.ReadLimiter;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.reply.AdminReply;
@@ -31,8 +31,8 @@ final class TunnelRequests {
     private static final Duration LONGEST_ASK = Duration.ofMinutes(10);
 
     private final Gateway gateway;
-    private final Turns reads;
-    private final Turns watchReads;
+    private final ReadLimiter reads;
+    private final ReadLimiter watchReads;
     private final Duration timeout;
     private final String self;
     private final TunnelAccess access;

@@ -14,7 +14,7 @@ import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
 import io.balsa.http.handler.SharedBytes;
 import io.balsa.http.socket.ConnectionStage;
-import io.balsa.http.waiting.Turns;
+import io.balsa.http.waiting.ReadLimiter;
 import io.balsa.http.waiting.WaitingRequests;
 import io.balsa.model.Scope;
 import io.balsa.tls.CredentialFiles;
@@ -73,8 +73,8 @@ public final class TunnelRoutes {
             SharedBytes pending,
             SharedBytes waiting,
             TunnelBacklog backlog,
-            Turns reads,
-            Turns watchReads,
+            ReadLimiter reads,
+            ReadLimiter watchReads,
             SharedQueries watches,
             Semaphore subscriptions) {}
 
@@ -120,8 +120,8 @@ public final class TunnelRoutes {
                 pendingBytes,
                 waitingBytes,
                 backlog,
-                new Turns(readsAtOnce, backlog::isFull),
-                new Turns(readsAtOnce, backlog::isFull),
+                new ReadLimiter(readsAtOnce, backlog::isFull),
+                new ReadLimiter(readsAtOnce, backlog::isFull),
                 new SharedQueries((query, answer) ->
                         gateway.waitingTransport().await(query, Consistency.LINEARIZABLE, SharedQueries.WAIT, answer)),
                 subscriptions);

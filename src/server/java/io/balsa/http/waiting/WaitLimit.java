@@ -59,13 +59,13 @@ public final class WaitLimit {
      * @param pausedGrants counts the waits for a lock that pause between two queries
      * @param turns for queries that the leader answers at once
      */
-    public record Load(IntSupplier requests, AtomicInteger queries, AtomicInteger pausedGrants, Turns turns) {
-        Load(IntSupplier requests, AtomicInteger queries, Turns turns) {
+    public record Load(IntSupplier requests, AtomicInteger queries, AtomicInteger pausedGrants, ReadLimiter turns) {
+        Load(IntSupplier requests, AtomicInteger queries, ReadLimiter turns) {
             this(requests, queries, new AtomicInteger(), turns);
         }
 
         public static Load none() {
-            return new Load(() -> 0, new AtomicInteger(), new Turns(1, () -> false));
+            return new Load(() -> 0, new AtomicInteger(), new ReadLimiter(1, () -> false));
         }
     }
 

@@ -53,7 +53,7 @@ public final class WaitingRequests {
      */
     public WaitingRequests(int most, long readBytes, BooleanSupplier backlog) {
         this.load = new WaitLimit.Load(
-                () -> count.get() - kept.get(), new AtomicInteger(), new Turns(readsAtOnce(readBytes), backlog));
+                () -> count.get() - kept.get(), new AtomicInteger(), new ReadLimiter(readsAtOnce(readBytes), backlog));
         this.most = most;
     }
 

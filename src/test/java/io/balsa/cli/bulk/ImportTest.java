@@ -170,7 +170,7 @@ final class ImportTest {
     @Test
     void progressIsShownOnceASecond() {
         AtomicLong nanos = new AtomicLong();
-        Progress progress = new Progress(output, nanos::get, "writing", 50);
+        ProgressLine progress = new ProgressLine(output, nanos::get, "writing", 50);
         for (int i = 0; i < 5; i++) {
             nanos.addAndGet(Duration.ofMillis(600).toNanos());
             progress.add(10);

@@ -3,7 +3,7 @@ package io.balsa.client.delivery;
 import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.client.RequestQueue;
-import io.balsa.client.link.ActorEndpoint;
+import io.balsa.client.dialer.ActorEndpoint;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.config.ClientSettings;

@@ -6,7 +6,7 @@ import io.balsa.Applied;
 import io.balsa.Consistency;
 import io.balsa.config.ClientSettings;
 import io.balsa.coordination.CoordinationMachines;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Request;

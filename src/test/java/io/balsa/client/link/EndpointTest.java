@@ -2,6 +2,7 @@ package io.balsa.client.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.dialer.ActorEndpoint;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.Target;

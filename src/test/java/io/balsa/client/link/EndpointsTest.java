@@ -2,6 +2,7 @@ package io.balsa.client.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.dialer.ActorEndpoint;
 import io.balsa.protocol.Client;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.balsa.client.ScriptedMembers;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.Request;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;

@@ -3,7 +3,7 @@ package io.balsa.client.tunnel;
 import io.balsa.config.HttpEndpoint;
 import io.balsa.sim.runtime.SimRuntime;
 import io.balsa.threads.ClientEnvironment;
-import io.balsa.tls.ClientCredentials;
+import io.balsa.tls.keys.ClientCredentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -22,7 +22,7 @@ final class WaitLimitTest {
 
     private final AtomicInteger requests = new AtomicInteger(1);
     private final WaitLimit.Load load =
-            new WaitLimit.Load(requests::get, new AtomicInteger(), new Turns(1, () -> false));
+            new WaitLimit.Load(requests::get, new AtomicInteger(), new ReadLimiter(1, () -> false));
 
     /** How long each query was allowed to wait. */
     private final List<Duration> waits = new CopyOnWriteArrayList<>();

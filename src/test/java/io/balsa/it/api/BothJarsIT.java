@@ -37,18 +37,14 @@ final class BothJarsIT {
     @TempDir
     private Path folder;
 
-    /** Starts a node and both kinds of clients; or, with an argument, only opens a connection to that address. */
+    /** Starts a node and both kinds of clients. */
     static final class Program {
         /** The two jars have different copies of Jackson's modules for these types. */
         record Visit(Instant at, Optional<String> by) {}
 
         private Program() {}
 
-        public static void main(String[] address) {
-            if (address.length > 0) {
-                Connection.open(address).close();
-                return;
-            }
+        public static void main(String[] args) {
             try (Raft raft = Raft.start(ConfigFactory.systemProperties(), new KeyValueMachine());
                     Connection http = Connection.open("http://127.0.0.1:" + System.getProperty("raft.http.port"));
                     Connection actor = Connection.open(System.getProperty("raft.peers.node-1"));
@@ -72,26 +68,24 @@ final class BothJarsIT {
     }
 
     @Test
-    void aClientOfAnotherVersionIsRefusedInEitherOrder() throws Exception {
-        Path other = Files.copy(CLIENT, folder.resolve("other.jar"));
-        try (FileSystem jar = FileSystems.newFileSystem(other)) {
-            Path manifest = jar.getPath("META-INF/MANIFEST.MF");
-            Files.writeString(manifest, Files.readString(manifest).replace(VERSION, "99.0.0"));
-        }
+    void aClientOfAnotherVersionMayNotHideTheClassesOfTheCore() throws Exception {
+        Shell.Result result = run(clientOf("99.0.0"), CORE);
 
-        assertRefused(run(other, CORE), other, CORE);
-        assertRefused(run(CORE, other), CORE, other);
-    }
-
-    private void assertRefused(Shell.Result result, Path first, Path second) throws IOException {
         assertThat(result.code()).isOne();
-        assertThat(result.err())
-                .contains("IllegalStateException: the class path has two versions of Balsa")
-                .contains(first.toRealPath().toString(), second.toRealPath().toString());
+        assertThat(result.err()).contains("IllegalStateException", "balsa-client 99.0.0", "balsa-core " + VERSION);
         assertThat(folder.resolve("data")).doesNotExist();
     }
 
-    private Shell.Result run(Path first, Path second, String... arguments) throws Exception {
+    private Path clientOf(String version) throws IOException {
+        Path other = Files.copy(CLIENT, folder.resolve("other.jar"));
+        try (FileSystem jar = FileSystems.newFileSystem(other)) {
+            Path manifest = jar.getPath("META-INF/MANIFEST.MF");
+            Files.writeString(manifest, Files.readString(manifest).replace(VERSION, version));
+        }
+        return other;
+    }
+
+    private Shell.Result run(Path first, Path second) throws Exception {
         Path tests = Path.of(Program.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -112,8 +106,7 @@ final class BothJarsIT {
                             libraries.filter(jar -> jar.toString().endsWith(".jar") && !jar.equals(CORE)))
                     .map(Path::toString)
                     .collect(Collectors.joining(File.pathSeparator));
-            return Shell.run(JavaPrograms.on(classPath, Program.class, settings, arguments)
-                    .toArray(String[]::new));
+            return Shell.run(JavaPrograms.on(classPath, Program.class, settings).toArray(String[]::new));
         }
     }
 }

@@ -8,7 +8,7 @@ import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.kv.KeyValueMachine;
-import io.balsa.tls.SharedSecret;
+import io.balsa.tls.keys.SharedSecret;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -155,7 +155,7 @@ final class GuestIT {
 
     private Connection client(ClientKind kind, Raft raft) {
         return kind == ClientKind.ACTOR
-                ? raft.connection().runtime().share()
+                ? raft.connection().share()
                 : Connection.open(List.of("http://127.0.0.1:" + httpPort), new Target("it", "main"), config());
     }
 

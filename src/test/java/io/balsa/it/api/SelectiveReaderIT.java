@@ -17,7 +17,7 @@ import io.balsa.it.fixture.Auction.Sell;
 import io.balsa.it.fixture.Auction.Sold;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
 import io.balsa.testkit.TestCluster;

@@ -77,7 +77,7 @@ final class WaitingCallsIT {
     @EachClientKind
     void noStageOfAShareIsPendingWhenItsCloseHasReturned(ClientKind kind) {
         try (Connection client = kind.open(NODE.cluster())) {
-            closeEndsAllCalls(client.runtime().share());
+            closeEndsAllCalls(client.share());
 
             assertThat(join(TypedClient.ofSet(client, SET).read(new IsOpen(name))))
                     .isFalse();

@@ -105,7 +105,7 @@ final class RunbooksIT {
 
     /** Asks for a lock in a new session, which is never closed. */
     private int acquire(String lock) throws Exception {
-        long session = Waiting.join(nodes.raft(1).connection().openSession(Duration.ofHours(1)))
+        long session = Waiting.join(nodes.raft(1).connection().runtime().openSession(Duration.ofHours(1)))
                 .session();
         return nodes.put(1, "/api/v1/locks/" + lock, "careless", "Idempotency-Key", session + ":1")
                 .status();

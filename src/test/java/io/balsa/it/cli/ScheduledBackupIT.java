@@ -9,7 +9,7 @@ import io.balsa.it.manual.PageCommands;
 import io.balsa.it.manual.Placeholders;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.site.SitePages;
-import io.balsa.tls.SharedSecret;
+import io.balsa.tls.keys.SharedSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.EachClientKind;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.pekko.BalsaStreams;
 import io.balsa.pekko.EventDelivery;
 import io.balsa.pekko.MachineActor;

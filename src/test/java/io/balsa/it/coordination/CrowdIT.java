@@ -11,7 +11,7 @@ import io.balsa.coordination.Watch;
 import io.balsa.it.fixture.NodeProcesses;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.Shell;
 import io.balsa.tls.CertificateAuthority;
-import io.balsa.tls.CertificateIdentity;
-import io.balsa.tls.KeyFiles;
-import io.balsa.tls.SharedSecret;
+import io.balsa.tls.keys.CertificateIdentity;
+import io.balsa.tls.keys.KeyFiles;
+import io.balsa.tls.keys.SharedSecret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

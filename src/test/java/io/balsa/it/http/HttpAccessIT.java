@@ -14,7 +14,7 @@ import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.model.FormatLevel;
 import io.balsa.tls.CertificateAuthority;
-import io.balsa.tls.ReloadedFiles;
+import io.balsa.tls.keys.ReloadedFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.dispatch.SharingExecutor;
 import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.RawHttp;
-import io.balsa.threads.SharingExecutor;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;

@@ -16,7 +16,7 @@ import io.balsa.kv.KeyValueMachine;
 import io.balsa.pekko.Balsa;
 import io.balsa.role.Environment;
 import io.balsa.role.RaftNode;
-import io.balsa.tls.SharedSecret;
+import io.balsa.tls.keys.SharedSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

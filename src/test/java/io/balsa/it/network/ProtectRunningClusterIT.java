@@ -11,7 +11,7 @@ import io.balsa.it.fixture.Timeouts;
 import io.balsa.it.fixture.Version;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.released.Release;
-import io.balsa.tls.SharedSecret;
+import io.balsa.tls.keys.SharedSecret;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;

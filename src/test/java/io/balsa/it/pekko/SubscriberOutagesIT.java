@@ -17,7 +17,7 @@ import io.balsa.coordination.Election;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
-import io.balsa.lock.LockProtocol;
+import io.balsa.lock.protocol.LockProtocol;
 import io.balsa.pekko.Balsa;
 import io.balsa.pekko.BalsaMessages.Committed;
 import io.balsa.pekko.BalsaMessages.Subscribe;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.model.MachineAddress;
 import java.util.List;
 import java.util.function.IntFunction;

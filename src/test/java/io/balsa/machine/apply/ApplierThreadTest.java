@@ -27,7 +27,7 @@ final class ApplierThreadTest {
     private static final String DISPATCHERS = """
             lender {
               type = Dispatcher
-              executor = io.balsa.threads.UnwatchedExecutor
+              executor = io.balsa.dispatch.UnwatchedExecutor
               sharing = LENDS
               throughput = 1
             }

@@ -2,10 +2,10 @@ package io.balsa.machine.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
 import io.balsa.lock.LockMachine;
-import io.balsa.lock.LockReply;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockFormatException;
+import io.balsa.lock.protocol.LockReply;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.session.Sessions;

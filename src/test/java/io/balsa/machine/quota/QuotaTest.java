@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.session.CommandResult;

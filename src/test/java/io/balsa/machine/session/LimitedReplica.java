@@ -3,7 +3,7 @@ package io.balsa.machine.session;
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvCommand;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.machine.StateMachine;

@@ -8,7 +8,7 @@ import static io.balsa.machine.session.LimitedReplica.lock;
 import static io.balsa.machine.session.LimitedReplica.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.machine.Holdings;
 import io.balsa.machine.SessionMachine;
 import io.balsa.model.Holding;

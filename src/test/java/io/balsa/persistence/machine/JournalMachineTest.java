@@ -40,7 +40,7 @@ final class JournalMachineTest {
     private final MachineTestKit<JournalMachine> kit = MachineTestKit.of(JournalMachine::new);
 
     static Entry entry(String id, long number, int bytes) {
-        Payload value = new Payload(20, "m", "x".repeat(bytes).getBytes(UTF_8));
+        Serialized value = new Serialized(20, "m", "x".repeat(bytes).getBytes(UTF_8));
         return new Entry(id, number, 7, "w", "", List.of("red"), Optional.of(value), Optional.empty());
     }
 

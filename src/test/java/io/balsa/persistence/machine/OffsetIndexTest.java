@@ -17,7 +17,7 @@ final class OffsetIndexTest {
     private final JournalMachine machine = new JournalMachine();
 
     private void write(String id, long number, String... tags) {
-        Optional<Payload> value = Optional.of(new Payload(20, "", new byte[1]));
+        Optional<Serialized> value = Optional.of(new Serialized(20, "", new byte[1]));
         Entry event = new Entry(id, number, 7, "w", "", List.of(tags), value, Optional.empty());
         machine.applyInTest(new Append(0, List.of(event)));
     }

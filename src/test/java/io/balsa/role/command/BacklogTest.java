@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KeyValueMachine;
-import io.balsa.lock.LockCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.machine.HostedMachines;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;

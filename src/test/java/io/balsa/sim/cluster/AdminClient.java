@@ -2,6 +2,7 @@ package io.balsa.sim.cluster;
 
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.fixture.ClusterEnvironment;
@@ -52,7 +53,7 @@ public final class AdminClient {
     }
 
     /** Asks a server to change the members, if it leads; returns the number of the request. */
-    public long change(ClusterServer server, AdminRequest.Members members) {
+    public long change(ClusterServer server, Members members) {
         long request = ++requests;
         send(server, new AdminRequest.ChangeMembers(SimEnvironment.TARGET, request, replyTo.get(server.id()), members));
         return request;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.KeptSession;
 import io.balsa.coordination.Held;
-import io.balsa.lock.LockCommand;
-import io.balsa.lock.LockFormatException;
-import io.balsa.lock.LockQuery;
-import io.balsa.lock.LockReply;
-import io.balsa.lock.LockReply.Status;
-import io.balsa.lock.LockState;
+import io.balsa.lock.protocol.LockCommand;
+import io.balsa.lock.protocol.LockFormatException;
+import io.balsa.lock.protocol.LockQuery;
+import io.balsa.lock.protocol.LockReply;
+import io.balsa.lock.protocol.LockReply.Status;
+import io.balsa.lock.protocol.LockState;
 import io.balsa.machine.StateMachine;
 import io.balsa.sim.cluster.ProgramProcess;
 import io.balsa.sim.coordination.ObservedMachine.Cause;

@@ -2,7 +2,7 @@ package io.balsa.sim.faults;
 
 import io.balsa.model.Configuration;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;

@@ -10,7 +10,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.sim.checks.ClientHistory;
 import io.balsa.sim.checks.PaceCounts;

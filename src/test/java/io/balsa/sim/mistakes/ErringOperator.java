@@ -1,7 +1,7 @@
 package io.balsa.sim.mistakes;
 
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.sim.cluster.AdminClient;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterServer;

@@ -3,7 +3,7 @@ package io.balsa.sim.mistakes;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.AdminRequest.Members;
+import io.balsa.protocol.Members;
 import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.sim.checks.MembershipChecks;
 import io.balsa.sim.cluster.Cluster;

@@ -6,6 +6,7 @@ import io.balsa.client.Survey;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.AdminRequest;
+import io.balsa.protocol.Members;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -61,13 +62,13 @@ public final class ShardOperator {
         cluster.nodes().forEach(node -> node.receive(request));
     }
 
-    public List<AdminReply> change(String group, AdminRequest.Members members) {
+    public List<AdminReply> change(String group, Members members) {
         return ask(group, new AdminQuestion.ChangeMembers(members));
     }
 
     /** Gives a voter of a group its vote back after it has lost its folder, as {@code member replace} does. */
     public void replace(String group, NodeId voter) {
-        change(group, AdminRequest.Members.renewing(voter.name()));
+        change(group, Members.renewing(voter.name()));
     }
 
     /** Returns when the leader of a group does not take the node for a voter that it cannot hear. */

@@ -2,6 +2,7 @@ package io.balsa.sim.shards;
 
 import io.balsa.config.Settings;
 import io.balsa.coordination.CoordinationMachines;
+import io.balsa.dispatch.ActorLog;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.machine.NamedMachines;
 import io.balsa.model.Configuration;
@@ -36,7 +37,6 @@ import io.balsa.storage.Storage;
 import io.balsa.storage.StorageIdentity;
 import io.balsa.storage.StorageOptions;
 import io.balsa.storage.offline.ForcedConfiguration;
-import io.balsa.threads.ActorLog;
 import io.balsa.trace.Trace;
 import java.io.IOException;
 import java.time.Duration;

@@ -119,7 +119,7 @@ final class RecordedClient {
                 useShortSessions(own.timeToLive);
             }
         });
-        return client.connection().runtime().stageForProgram(answer);
+        return client.connection().callbacks().completing(answer);
     }
 
     CompletionStage<Applied> read(String machine, byte[] query, Freshness freshness) {

@@ -1,5 +1,6 @@
 package io.balsa.sim.replay;
 
+import io.balsa.Applied;
 import io.balsa.machine.StateMachine;
 import java.security.CodeSource;
 import java.util.List;
@@ -59,7 +60,7 @@ enum Author {
             "com.google.gson",
             "com.google.protobuf");
 
-    private static final List<CodeSource> BALSA = Stream.of(StateMachine.class, Author.class)
+    private static final List<CodeSource> BALSA = Stream.of(Applied.class, StateMachine.class, Author.class)
             .map(type -> type.getProtectionDomain().getCodeSource())
             .filter(Objects::nonNull)
             .toList();

@@ -1,5 +1,6 @@
 package io.balsa.sim.replay;
 
+import io.balsa.Applied;
 import io.balsa.machine.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  */
 final class ReloadingClassLoader extends ClassLoader {
     /** The folders of Balsa itself, in its own build. */
-    private static final List<String> SHARED = Stream.of(StateMachine.class, ReloadingClassLoader.class)
+    private static final List<String> SHARED = Stream.of(Applied.class, StateMachine.class, ReloadingClassLoader.class)
             .map(type -> type.getProtectionDomain().getCodeSource())
             .filter(Objects::nonNull)
             .map(CodeSource::getLocation)

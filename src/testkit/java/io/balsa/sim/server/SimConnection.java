@@ -5,7 +5,7 @@ import io.balsa.client.ActorTransport;
 import io.balsa.client.Connection;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
-import io.balsa.client.link.Dialer;
+import io.balsa.client.dialer.Dialer;
 import io.balsa.config.ClientSettings;
 import io.balsa.sim.runtime.SimProcess;
 import io.balsa.sim.runtime.SimRuntime;

@@ -1,7 +1,7 @@
 package io.balsa.sim.server;
 
 import io.balsa.InternalApi;
-import io.balsa.client.link.Dialer;
+import io.balsa.client.dialer.Dialer;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import example.client.Visitor;
 import io.balsa.cli.ClientMain;
 import io.balsa.spring.Apps;
-import io.balsa.tls.SharedSecret;
+import io.balsa.tls.keys.SharedSecret;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;

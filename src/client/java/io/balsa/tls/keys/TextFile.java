@@ -1,0 +1,62 @@
+package io.balsa.tls.keys;
+
+import io.balsa.InternalApi;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads short text files that people write, in UTF-8. */
+@InternalApi
+public final class TextFile {
+    /** The byte order mark, which Windows programs write before the text. */
+    private static final String MARK = "\uFEFF";
+
+    private TextFile() {}
+
+    /** The file has another encoding. */
+    public static final class NotUtf8 extends CharacterCodingException {
+        private static final long serialVersionUID = 1;
+
+        private final long line;
+
+        private NotUtf8(long line) {
+            this.line = line;
+        }
+
+        /** Returns the first line that is not UTF-8, counted from 1. */
+        public long line() {
+            return line;
+        }
+    }
+
+    /**
+     * Reads all lines.
+     *
+     * @throws NotUtf8 when the file has another encoding
+     */
+    public static List<String> lines(Path file) throws IOException {
+        return lines(Files.readAllBytes(file));
+    }
+
+    public static List<String> lines(byte... bytes) throws NotUtf8 {
+        CharBuffer text = CharBuffer.allocate(bytes.length);
+        if (StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(bytes), text, true)
+                .isError()) {
+            throw new NotUtf8(
+                    1 + text.flip().chars().filter(letter -> letter == '\n').count());
+        }
+        List<String> lines = new ArrayList<>(text.flip().toString().lines().toList());
+        if (!lines.isEmpty() && lines.get(0).startsWith(MARK)) {
+            lines.set(0, lines.get(0).substring(MARK.length()));
+        }
+        return lines;
+    }
+}
