@@ -18,7 +18,7 @@
   <properties>
     <module.name>io.balsa.client</module.name>
     <api.skip>false</api.skip>
-    <!-- Jackson's modules, and the packages whose classes lack the mark in the last release. -->
+    <!-- The copied libraries, and the packages whose classes lack the mark in the last release. -->
     <api.internal>io.balsa.shaded;io.balsa.client.link;io.balsa.threads;io.balsa.tls</api.internal>
     <!-- Pekko's minor version: a program may have both, and Jackson's module for Scala refuses any other. -->
     <jackson.version>2.21.9</jackson.version>
@@ -48,7 +48,12 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- These two are copied into the jar, in a package of its own. -->
+    <!-- What the client uses of these three is copied into the jar, in a package of its own. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
@@ -84,18 +89,13 @@
       <artifactId>shedlock-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-      <optional>true</optional>
-    </dependency>
   </dependencies>
 
   <build>
     <directory>${build.folder}/client</directory>
     <sourceDirectory>java</sourceDirectory>
     <plugins>
-      <!-- Otherwise a second build would copy the two modules into a jar that has them. -->
+      <!-- Otherwise a second build would copy the libraries into a jar that has them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -113,12 +113,24 @@
             </goals>
             <configuration>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <minimizeJar>true</minimizeJar>
               <artifactSet>
                 <includes>
+                  <include>org.bouncycastle:bcprov-jdk18on</include>
                   <include>com.fasterxml.jackson.datatype:*</include>
                 </includes>
               </artifactSet>
               <filters>
+                <filter>
+                  <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
+                  <excludes>
+                    <exclude>META-INF/BC*</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/services/**</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>**/*.properties</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>com.fasterxml.jackson.datatype:*</artifact>
                   <includes>
@@ -136,6 +148,10 @@
                 </filter>
               </filters>
               <relocations>
+                <relocation>
+                  <pattern>org.bouncycastle</pattern>
+                  <shadedPattern>io.balsa.shaded.bouncycastle</shadedPattern>
+                </relocation>
                 <relocation>
                   <pattern>com.fasterxml.jackson.datatype</pattern>
                   <shadedPattern>io.balsa.shaded.jackson</shadedPattern>

@@ -51,7 +51,7 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
     </dependency>
-    <!-- Issues the certificates of raft.tls.secret-file, and is not loaded without that setting. -->
+    <!-- Reads PEM, and issues the certificates of raft.tls.secret-file. It is not loaded without TLS. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
@@ -102,7 +102,7 @@
                   <include>io.balsa:balsa-client</include>
                 </includes>
               </artifactSet>
-              <!-- Pekko brings Jackson's modules, so the core uses those instead of the client's copies. -->
+              <!-- The core depends on the libraries that the client has copied, so that a program can update them. -->
               <filters>
                 <filter>
                   <artifact>io.balsa:balsa-client</artifact>
@@ -113,6 +113,10 @@
                 </filter>
               </filters>
               <relocations>
+                <relocation>
+                  <pattern>io.balsa.shaded.bouncycastle</pattern>
+                  <shadedPattern>org.bouncycastle</shadedPattern>
+                </relocation>
                 <relocation>
                   <pattern>io.balsa.shaded.jackson</pattern>
                   <shadedPattern>com.fasterxml.jackson.datatype</shadedPattern>

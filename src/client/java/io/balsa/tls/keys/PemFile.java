@@ -4,51 +4,61 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.InternalApi;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.StringReader;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1InputStream;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.ASN1TaggedObject;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
-/**
- * The certificates and keys of a file in PEM (RFC 7468). Text around the blocks is ignored, and a block may begin
- * anywhere in a line, because tools write descriptions there and omit the last line break. A block whose BEGIN line is
- * commented out is ignored, as in OpenSSL. A file without blocks may be a certificate in DER.
- */
+/** The certificates and the key in a PEM file (RFC 7468). A file without blocks may be a certificate in DER. */
 @InternalApi
 public final class PemFile {
-    private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) ([A-Z0-9 .#-]{1,40}?)-----");
-    private static final Pattern BROKEN_BOUNDARY = Pattern.compile("--(BEGIN|END) |-----B[A-Z]{0,4}\\s*$");
-    private static final Pattern COMMENT_MARK = Pattern.compile("\\P{Graph}*+[#;/]");
-    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=\\s]{64,}");
+    private static final String BOUNDARY = "-----(BEGIN|END) [^-\\r\\n]+-----";
+
+    /** OpenSSL too ignores a block whose BEGIN line is a comment. */
+    private static final String COMMENTED_OUT =
+            "(?m)^[^\\p{Graph}\\r\\n]*+[#;/].*?-----BEGIN [^-]+-----(?:[^-]++|-(?!----))*+-----END [^-]+-----";
+
+    private static final Pattern PART_OF_A_BOUNDARY = Pattern.compile("--(BEGIN|END) |-----B[A-Z]{0,4}\\s*$");
+    private static final Set<String> CERTIFICATES =
+            Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE", "PKCS7");
 
     /** How the start of a BEGIN line looks in base64. */
     private static final String ENCODED_BEGIN = "LS0tLS1CRUdJTi";
 
-    private static final String TRUSTED = "TRUSTED CERTIFICATE";
-    private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", TRUSTED, "PKCS7");
-
-    /** The tag of the uses for which OpenSSL was told to reject a certificate. */
-    private static final byte REJECTED_USES = (byte) 0xa0;
-
     private final TlsFile file;
     private final byte[] bytes;
-    private final String text;
-    private final List<PemBlock> blocks = new ArrayList<>();
-    private final List<PemBlock> commentedOut = new ArrayList<>();
+    private final List<PemObject> blocks = new ArrayList<>();
 
-    /** @throws UnusableFileException when a block lacks its BEGIN line or its END line */
+    /** @throws UnusableFileException when a block is incomplete or damaged */
     PemFile(TlsFile file, byte[] bytes) {
         this.file = file;
         this.bytes = bytes;
-        // Blocks are ASCII, which UTF-16 only pads with zeros. A byte order mark is text outside of the blocks.
-        this.text = new String(bytes, ISO_8859_1).replace("\0", "");
-        split();
+        // UTF-16 only pads ASCII with zeros. Tools omit the last line break, so a joined file may lack one.
+        String text = new String(bytes, ISO_8859_1)
+                .replace("\0", "")
+                .replaceAll(COMMENTED_OUT, "")
+                .replaceAll(BOUNDARY, "\n$0\n");
+        try (PemReader reader = new PemReader(new StringReader(text))) {
+            for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
+                blocks.add(block);
+            }
+        } catch (IOException | IllegalStateException malformed) {
+            throw damaged();
+        }
+        // The reader takes a block without its whole BEGIN line for a description.
+        if (PART_OF_A_BOUNDARY.matcher(text).results().count() != 2L * blocks.size()) {
+            throw damaged();
+        }
     }
 
     /** Returns whether the value of a setting is the content of a PEM file, and so may be a private key. */
@@ -56,104 +66,60 @@ public final class PemFile {
         return value.contains("-----BEGIN ") || value.contains(ENCODED_BEGIN);
     }
 
-    private void split() {
-        Matcher boundary = BOUNDARY.matcher(text);
-        int outside = 0;
-        int line = 1;
-        while (boundary.find() && boundary.group(1).equals("BEGIN")) {
-            requireNoBoundary(outside, boundary.start(), line);
-            line += lineBreaks(outside, boundary.start());
-            List<PemBlock> kept = isInComment(boundary.start()) ? commentedOut : blocks;
-            String label = boundary.group(2);
-            int start = boundary.end();
-            if (!boundary.find() || !boundary.group().equals("-----END " + label + "-----")) {
-                throw new PemBlock(file, label, line, "")
-                        .unusable("without its END line, so it is cut off; copy the whole file again");
-            }
-            kept.add(new PemBlock(file, label, line, text.substring(start, boundary.start())));
-            outside = boundary.end();
-            line += lineBreaks(start, outside);
-        }
-        requireNoBoundary(outside, text.length(), line);
-    }
-
-    private boolean isInComment(int position) {
-        int lineStart = Math.max(text.lastIndexOf('\n', position), text.lastIndexOf('\r', position)) + 1;
-        return COMMENT_MARK.matcher(text).region(lineStart, position).lookingAt();
-    }
-
-    /** A block whose BEGIN line is damaged must not pass as a description. */
-    private void requireNoBoundary(int from, int to, int firstLine) {
-        Matcher broken = BROKEN_BOUNDARY.matcher(text).region(from, to);
-        if (broken.find()) {
-            throw file.unusable("has in line " + (firstLine + lineBreaks(from, broken.start()))
-                    + " a part of a block whose BEGIN line is cut off or changed; copy the whole file again");
-        }
-    }
-
-    private int lineBreaks(int from, int to) {
-        return (int) text.substring(from, to).chars().filter(one -> one == '\n').count();
-    }
-
     /** Returns the certificates, of which there is at least one. */
     List<X509Certificate> certificates() {
-        List<X509Certificate> found = blocks.isEmpty() && commentedOut.isEmpty()
+        List<X509Certificate> found = blocks.isEmpty()
                 ? inDer()
                 : blocks.stream()
-                        .filter(PemFile::isCertificate)
+                        .filter(block -> CERTIFICATES.contains(block.getType()))
                         .flatMap(block -> certificates(block).stream())
                         .distinct()
                         .toList();
         if (found.isEmpty()) {
-            throw lacks("certificate", PemFile::isCertificate);
+            throw lacks("certificate");
         }
         return found;
     }
 
     /** Returns the one private key. */
     PemKey key() {
-        List<PemBlock> keys = blocks.stream().filter(PemFile::isKey).toList();
+        List<PemObject> keys = blocks.stream()
+                .filter(block -> block.getType().endsWith("PRIVATE KEY"))
+                .toList();
         if (keys.isEmpty()) {
-            throw lacks("private key", PemFile::isKey);
+            throw lacks("private key");
         } else if (keys.size() > 1) {
-            throw keys.get(1).unusable("after another private key; keep only the key of the certificate");
+            throw file.unusable("holds several private keys; keep only the key of the certificate");
         }
-        return new PemKey(keys.get(0));
+        return new PemKey(file, keys.getFirst());
     }
 
-    private static boolean isCertificate(PemBlock block) {
-        return CERTIFICATES.contains(block.label());
-    }
-
-    private static boolean isKey(PemBlock block) {
-        return block.label().endsWith("PRIVATE KEY");
-    }
-
+    /** The JDK alone would also take a block that is commented out. */
     private List<X509Certificate> inDer() {
         try {
-            return parse(bytes);
+            return isContent(new String(bytes, ISO_8859_1)) ? List.of() : parse(bytes);
         } catch (CertificateException other) {
             return List.of();
         }
     }
 
-    private static List<X509Certificate> certificates(PemBlock block) {
-        List<byte[]> values = block.values();
-        try {
-            if (block.label().equals(TRUSTED) && values.size() > 1 && hasRejectedUses(values.get(1))) {
-                throw block.unusable("that is marked as rejected for some uses, which Java cannot obey; remove it, or"
-                        + " remove the mark with openssl x509 -clrreject");
+    /** OpenSSL appends to a trusted certificate the uses for which it is accepted, and under a tag those rejected. */
+    private List<X509Certificate> certificates(PemObject block) {
+        try (ASN1InputStream values = new ASN1InputStream(block.getContent())) {
+            if (!(values.readObject() instanceof ASN1Sequence certificate)) {
+                throw new IOException("its block is no ASN.1 sequence");
             }
-            return parse(values.get(0));
-        } catch (IllegalArgumentException malformed) {
-            throw block.damaged();
-        } catch (CertificateException refused) {
-            throw block.unusable("that Java cannot read (" + refused.getMessage() + "); copy or issue it again");
+            if (values.readObject() instanceof ASN1Sequence marks
+                    && List.of(marks.toArray()).stream()
+                            .anyMatch(mark -> mark instanceof ASN1TaggedObject tagged && tagged.hasContextTag(0))) {
+                throw file.unusable("holds a certificate that is marked as rejected for some uses, which Java cannot"
+                        + " obey; remove it, or remove the mark with openssl x509 -clrreject");
+            }
+            return parse(certificate.getEncoded());
+        } catch (IOException | IllegalArgumentException | CertificateException unreadable) {
+            throw file.unusable("holds a certificate that Java cannot read (" + unreadable.getMessage()
+                    + "); copy or issue it again");
         }
-    }
-
-    private static boolean hasRejectedUses(byte[] marks) {
-        return Der.parts(marks).stream().anyMatch(mark -> mark[0] == REJECTED_USES);
     }
 
     private static List<X509Certificate> parse(byte[] der) throws CertificateException {
@@ -163,33 +129,24 @@ public final class PemFile {
                 .toList();
     }
 
-    private UnusableFileException lacks(String wanted, Predicate<PemBlock> isWanted) {
-        Optional<PemBlock> hidden = commentedOut.stream()
-                .filter(block -> blocks.isEmpty() || isWanted.test(block))
-                .findFirst();
-        if (hidden.isPresent()) {
-            return hidden.get()
-                    .unusable("that is commented out, and no other " + wanted + "; remove the comment marks");
-        }
-        return file.unusable(blocks.stream()
-                .flatMap(block -> describe(block).stream())
-                .findFirst()
-                .map(found -> "holds no " + wanted + ", but " + found)
-                .orElseGet(() -> blocks.isEmpty()
-                        ? whyNoPem()
-                        : "holds no " + wanted + ", but " + blocks.get(0) + "; check the path"));
+    private UnusableFileException damaged() {
+        return file.unusable("is cut off or changed in its block number " + (blocks.size() + 1)
+                + "; copy the whole file again. Take PEM out of JSON with jq -r");
     }
 
-    private Optional<String> describe(PemBlock block) {
-        if (block.label().endsWith("CERTIFICATE REQUEST")) {
-            return Optional.of("a request for a certificate (CSR); use the file that the authority returns for it,"
-                    + " and the key with which it was made");
-        } else if (block.label().endsWith("PUBLIC KEY")) {
-            return Optional.of("a public key; TLS needs a certificate and its private key, see security.md");
-        } else if (isKey(block)) {
-            return Optional.of("a private key" + whereFilesBelong());
+    private UnusableFileException lacks(String wanted) {
+        if (!blocks.isEmpty()) {
+            List<String> types =
+                    blocks.stream().map(PemObject::getType).distinct().toList();
+            return file.unusable("holds no " + wanted + ", but " + String.join(" and ", types) + whereFilesBelong());
+        } else if (Pkcs12.isStore(bytes)) {
+            return file.unusable("is a PKCS12 store, which belongs in " + TlsFiles.KEY_STORE);
         }
-        return Optional.of("a certificate" + whereFilesBelong()).filter(any -> isCertificate(block));
+        return file.unusable(
+                bytes.length == 0
+                        ? "is empty; has the certificate been issued yet?"
+                        : "is no PKCS12 store, and has no line -----BEGIN outside of comments, as PEM has. Decode a"
+                                + " Kubernetes Secret with base64 -d, and convert DER with openssl" + TlsFile.MAKE);
     }
 
     private String whereFilesBelong() {
@@ -200,19 +157,5 @@ public final class PemFile {
                         + " instead";
             default -> "; are " + TlsFiles.CERTIFICATE_FILE + " and " + TlsFiles.KEY_FILE + " swapped?";
         };
-    }
-
-    private String whyNoPem() {
-        if (text.isBlank()) {
-            return "is empty; has the certificate been issued yet?";
-        } else if (text.contains(ENCODED_BEGIN) || BASE64.matcher(text).matches()) {
-            return "is encoded in base64 as a whole, as in a Kubernetes Secret; decode it with base64 -d";
-        } else if (Pkcs12.isStore(bytes)) {
-            return "is a PKCS12 store, which belongs in " + TlsFiles.KEY_STORE;
-        } else if (bytes[0] == Der.SEQUENCE) {
-            return "is in DER, and is cut off or not what belongs here; openssl pkey converts a key to PEM, and"
-                    + " openssl x509 a certificate";
-        }
-        return "is no PKCS12 store, and has no line -----BEGIN as PEM has" + TlsFile.MAKE;
     }
 }

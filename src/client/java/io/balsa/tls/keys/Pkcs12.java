@@ -62,7 +62,7 @@ final class Pkcs12 {
             throw wrongPassword(file, passwordFile, line);
         }
         throw file.unusable(
-                isComplete(bytes)
+                PemKey.fieldsOf(bytes).isPresent()
                         ? "is a PKCS12 store with an algorithm that Java lacks, or is damaged; " + conversion(file)
                         : "is a PKCS12 store that is cut off or damaged; copy it again");
     }
@@ -98,13 +98,5 @@ final class Pkcs12 {
             return passwordFile.unusable("is empty in its first line, which must be the password of " + file);
         }
         return file.unusable("does not open with the password in " + TlsFiles.PASSWORD_FILE);
-    }
-
-    private static boolean isComplete(byte[] bytes) {
-        try {
-            return !Der.parts(bytes).isEmpty();
-        } catch (IllegalArgumentException cutOff) {
-            return false;
-        }
     }
 }

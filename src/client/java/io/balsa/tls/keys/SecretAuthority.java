@@ -51,7 +51,7 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * The certificate authority of one shared secret. Only this class uses Bouncy Castle, and it registers no provider.
+ * The certificate authority of one shared secret. It uses Bouncy Castle, but registers no provider.
  *
  * <p>HKDF with SHA-256 (RFC 5869) expands the secret to 320 bits, which FIPS 186-5, A.2.1, reduces to a key on P-256.
  * Signatures are deterministic (RFC 6979), so the authority's certificate has the same bytes in every process. All

@@ -91,22 +91,15 @@ public final class SharedSecret {
     }
 
     /** @throws UnusableFileException when the file cannot be used, or is not the only source of keys */
-    static SharedSecret read(TlsFiles files) {
+    public static SharedSecret read(TlsFiles files) {
         files.requireSecretAlone();
         return read(files.secretFile());
     }
 
     private static SharedSecret read(TlsFile file) {
-        List<String> secrets = secrets(file);
-        try {
-            return new SharedSecret(secrets.stream()
-                    .map(secret -> new SecretAuthority(secret.getBytes(StandardCharsets.US_ASCII)))
-                    .toList());
-        } catch (NoClassDefFoundError absent) {
-            throw file.unusable("needs Bouncy Castle, which this program lacks; add the dependency"
-                    + " org.bouncycastle:bcprov-jdk18on, or use raft.client.token-file and raft.tls.trust-store"
-                    + " instead, as security.md shows");
-        }
+        return new SharedSecret(secrets(file).stream()
+                .map(secret -> new SecretAuthority(secret.getBytes(StandardCharsets.US_ASCII)))
+                .toList());
     }
 
     private static List<String> secrets(TlsFile file) {
@@ -167,7 +160,7 @@ public final class SharedSecret {
         return authorities.get(0).issue(holder);
     }
 
-    X509ExtendedTrustManager trust() {
+    public X509ExtendedTrustManager trust() {
         return new SecretTrustManager(Authorities.of(certificates()));
     }
 

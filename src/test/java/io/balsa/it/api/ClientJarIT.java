@@ -2,6 +2,7 @@ package io.balsa.it.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.tls.PemSamples;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.it.fixture.FirstAnswer;
@@ -37,12 +38,11 @@ final class ClientJarIT {
             } catch (IllegalArgumentException refused) {
                 System.out.println(refused.getMessage());
             }
-            try {
-                Connection.open(com.typesafe.config.ConfigFactory.parseMap(java.util.Map.of(
-                        "raft.client.endpoints", "https://127.0.0.1:1", "raft.tls.secret-file", "SECRET")));
-            } catch (io.balsa.config.BadConfigException refused) {
-                System.out.println(refused.getMessage());
-            }
+            Connection.open(com.typesafe.config.ConfigFactory.parseMap(java.util.Map.of(
+                    "raft.client.endpoints", "https://127.0.0.1:1", "raft.tls.secret-file", "SECRET"))).close();
+            Connection.open(com.typesafe.config.ConfigFactory.parseMap(java.util.Map.of(
+                    "raft.client.endpoints", "https://127.0.0.1:1", "raft.tls.trust-store", "SAMPLES/root.crt",
+                    "raft.tls.certificate-file", "SAMPLES/ec.crt", "raft.tls.key-file", "SAMPLES/ec.key"))).close();
             """;
 
     @TempDir
@@ -54,7 +54,8 @@ final class ClientJarIT {
         SharedSecret.createIfMissing(folder.resolve("secret"));
         String program = firstProgram("src/site/markdown/client.md", port)
                 .replace("System.out", MORE + "System.out")
-                .replace("SECRET", folder.resolve("secret").toString());
+                .replace("SAMPLES", PemSamples.path("root.crt").getParent().toString())
+.replace("SECRET", folder.resolve("secret").toString());
         Path source = Files.writeString(folder.resolve("Invoice.java"), program);
 
         try (Raft raft = start(port)) {
@@ -67,7 +68,6 @@ final class ClientJarIT {
                     .contains("Visit[at=1970-01-01T00:00:00Z, by=Optional[ann]]", "Optional[node-1]")
                     .contains(
                             "depend on balsa-core",
-                            "add the dependency org.bouncycastle:bcprov-jdk18on",
                             "locked with fence");
             assertThat(result.err()).contains("has shortened a session's time to live from PT216H");
         }

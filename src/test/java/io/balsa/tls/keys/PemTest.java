@@ -1,11 +1,5 @@
 package io.balsa.tls.keys;
 
-import io.balsa.tls.RateLimitedLogger;
-import io.balsa.tls.MemoryHandshake;
-import io.balsa.tls.PeerCertificate;
-import io.balsa.tls.PemSamples;
-import io.balsa.tls.CertificateAuthority;
-import io.balsa.tls.Credentials;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -13,6 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.balsa.tls.CertificateAuthority;
+import io.balsa.tls.Credentials;
+import io.balsa.tls.MemoryHandshake;
+import io.balsa.tls.PeerCertificate;
+import io.balsa.tls.PemSamples;
+import io.balsa.tls.RateLimitedLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,9 +171,9 @@ final class PemTest {
                 .containsExactly("CN=root");
 
         Files.writeString(trust, "\n" + mark + root);
-        refuses(TlsFiles.TRUST_STORE, "has in line 2 a block CERTIFICATE that is commented out");
+        refuses(TlsFiles.TRUST_STORE, "outside of comments");
         String key = Files.readString(PemSamples.path("rsa.key"));
-        refusesKey(hidden + root + key.replaceAll("(?m)^", mark), "PRIVATE KEY that is commented out");
+        refusesKey(hidden + root + key.replaceAll("(?m)^", mark), "holds no private key, but CERTIFICATE");
     }
 
     @ParameterizedTest
@@ -202,21 +202,21 @@ final class PemTest {
     @ParameterizedTest
     @CsvSource({
         "rsa.key, rsa.crt, root.crt, certificate-file, raft.tls.key-file swapped?",
-        "rsa.crt, rsa.crt, root.crt, key-file, 'holds no private key, but a certificate'",
+        "rsa.crt, rsa.crt, root.crt, key-file, 'holds no private key, but CERTIFICATE'",
         "rsa.crt, ec.key, root.crt, certificate-file, fits the private key in raft.tls.key-file",
         "rsa.crt, pss.key, root.crt, certificate-file, fits the private key",
         "ec.crt, rsa.key, root.crt, certificate-file, fits the private key",
         "ec.crt, p384.key, root.crt, certificate-file, fits the private key",
         "ec.crt, cfssl/n1-key.pem, root.crt, certificate-file, fits the private key",
-        "ec.crt, ec.key rsa.key, root.crt, key-file, after another private key",
+        "ec.crt, ec.key rsa.key, root.crt, key-file, several private keys",
         "ec.crt, encrypted.key, root.crt, key-file, openssl pkey -in",
         "rsa.crt, encrypted-rsa.key, root.crt, key-file, openssl pkey -in",
         "k256.crt, k256.key, root.crt, key-file, P-256",
         "dsa.crt, dsa.key, root.crt, key-file, does not allow DSA",
-        "ec.csr, ec.key, root.crt, certificate-file, (CSR)",
-        "ec.crt, ec.pub, root.crt, key-file, but a public key",
+        "ec.csr, ec.key, root.crt, certificate-file, but CERTIFICATE REQUEST",
+        "ec.crt, ec.pub, root.crt, key-file, but PUBLIC KEY",
         "ec.p12, ec.key, root.crt, certificate-file, belongs in raft.tls.key-store",
-        "ec.crt, root.der, root.crt, key-file, is in DER",
+        "ec.crt, root.der, root.crt, key-file, convert DER",
         "vault/answer.json, ec.key, root.crt, certificate-file, jq -r",
         "deep.crt upper.crt, ec.key, root.crt, certificate-file, 'issuer CN=lower; if that is an intermediate'",
         "deep.crt lower-expired.crt upper.crt, ec.key, root.crt, certificate-file, CN=lower has expired at 2020",
@@ -243,9 +243,9 @@ final class PemTest {
     void aKeyThatWasChangedOnItsWayIsNamedWithTheCause() throws IOException {
         String key = Files.readString(PemSamples.path("rsa.key")).replace("\r", "");
         refusesKey(Base64.getEncoder().encodeToString(key.getBytes(UTF_8)), "base64 -d");
-        refusesKey(key.replace("\n", "\\n"), "the two characters \\n");
-        refusesKey("\n\n" + key.substring(0, 500), "has in line 3 a block RSA PRIVATE KEY without its END line");
-        refusesKey(key.substring(1), "has in line 1 a part of a block");
+        refusesKey(key.replace("\n", "\\n"), "jq -r");
+        refusesKey("\n\n" + key.substring(0, 500), "is cut off or changed in its block number 1");
+        refusesKey(key.substring(1), "is cut off or changed");
         refusesKey(key.replaceFirst("\n.*\n", "\n"), "characters are missing or changed");
         refusesKey(key.replace("RSA", "OPENSSH"), "for SSH, not for TLS");
         refusesKey("", "is empty");
