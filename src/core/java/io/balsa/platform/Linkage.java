@@ -1,11 +1,14 @@
 package io.balsa.platform;
 
-import io.balsa.platform.ClassReferences.Member;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.ArrayDeque;
@@ -28,6 +31,9 @@ final class Linkage {
     private final Set<String> reached = new HashSet<>();
     private final Set<String> classes = new HashSet<>();
     private final Set<Member> members = new HashSet<>();
+
+    /** A field, method or constructor. */
+    private record Member(String owner, String name, String descriptor) {}
 
     /**
      * Reads a class of Balsa, and those that it leads to.
@@ -67,18 +73,36 @@ final class Linkage {
             if (file == null) {
                 return Stream.empty(); // a literal that names no class, or one of a module that is absent
             }
-            ClassReferences used = new ClassReferences(new DataInputStream(new BufferedInputStream(file)));
-            boolean inherits = used.superclass().startsWith(PEKKO);
             reached.add(name);
-            used.classes().stream().filter(type -> type.startsWith(PEKKO)).forEach(classes::add);
-            used.members().stream()
-                    .filter(member -> member.owner().startsWith(PEKKO)
-                            || (inherits && member.owner().equals(name)))
-                    .forEach(members::add);
-            return Stream.concat(used.classes().stream(), used.literals().stream());
+            return note(name, ClassFile.of().parse(file.readAllBytes()));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
+    }
+
+    private Stream<String> note(String name, ClassModel type) {
+        boolean inherits = type.superclass().map(Linkage::nameOf).orElse("").startsWith(PEKKO);
+        Stream.Builder<String> names = Stream.builder();
+        for (PoolEntry entry : type.constantPool()) {
+            switch (entry) {
+                case ClassEntry used when nameOf(used).startsWith(PEKKO) -> classes.add(nameOf(used));
+                case ClassEntry used -> names.add(nameOf(used));
+                case StringEntry literal -> names.add(literal.stringValue());
+                case MemberRefEntry used -> {
+                    String owner = nameOf(used.owner());
+                    if (owner.startsWith(PEKKO) || (inherits && owner.equals(name))) {
+                        members.add(new Member(
+                                owner, used.name().stringValue(), used.type().stringValue()));
+                    }
+                }
+                default -> {}
+            }
+        }
+        return names.build();
+    }
+
+    private static String nameOf(ClassEntry type) {
+        return type.asInternalName().replace('/', '.');
     }
 
     private static boolean exists(String name) {

@@ -1,6 +1,8 @@
 package io.balsa.sim.replay;
 
 import io.balsa.InternalApi;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -25,9 +27,12 @@ public final class SecondJvmAgent implements ClassFileTransformer {
 
     private SecondJvmAgent() {}
 
-    public static void premain(String arguments, Instrumentation instrumentation) throws UnmodifiableClassException {
+    public static void premain(String arguments, Instrumentation instrumentation)
+            throws IOException, UnmodifiableClassException {
         ClockAndSalt.set(0, 0, 0, false);
-        ConstantPool.redirect(new byte[0]); // loads the class before it is needed to load one
+        try (InputStream sample = ClockAndSalt.class.getResourceAsStream("ClockAndSalt.class")) {
+            ClockRedirection.applyTo(sample.readAllBytes()); // loads ASM before it is needed to load a class
+        }
         instrumentation.addTransformer(new SecondJvmAgent(), true);
         for (Class<?> loaded : instrumentation.getAllLoadedClasses()) {
             if (isChosen(loaded.getName().replace('.', '/')) && instrumentation.isModifiableClass(loaded)) {
@@ -62,6 +67,6 @@ public final class SecondJvmAgent implements ClassFileTransformer {
 
     @Override
     public byte[] transform(ClassLoader loader, String name, Class<?> before, ProtectionDomain domain, byte[] file) {
-        return loader != null || (name != null && isChosen(name)) ? ConstantPool.redirect(file) : null;
+        return loader != null || (name != null && isChosen(name)) ? ClockRedirection.applyTo(file) : null;
     }
 }

@@ -24,6 +24,11 @@ final class SignalInserter implements ClassFileTransformer {
         return new ClassReader(withVersion(file.clone(), (short) Opcodes.V17));
     }
 
+    /** Returns the changed file with the version that {@link #readerOf} has hidden. */
+    static byte[] withVersionOf(byte[] original, ClassWriter changed) {
+        return withVersion(changed.toByteArray(), ByteBuffer.wrap(original).getShort(VERSION_AT));
+    }
+
     private static byte[] withVersion(byte[] file, short version) {
         return ByteBuffer.wrap(file).putShort(VERSION_AT, version).array();
     }
@@ -36,7 +41,7 @@ final class SignalInserter implements ClassFileTransformer {
         ClassReader reader = readerOf(file);
         ClassWriter writer = new ClassWriter(reader, 0);
         reader.accept(new OfClass(type, writer), 0);
-        return withVersion(writer.toByteArray(), ByteBuffer.wrap(file).getShort(VERSION_AT));
+        return withVersionOf(file, writer);
     }
 
     /** The JVM ignores the exceptions of a transformer, and a newer JDK may have renamed a method. */

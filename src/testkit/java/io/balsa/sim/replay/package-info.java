@@ -17,6 +17,6 @@
  * <p><b>Reads</b> of a {@link Source} are found without an effect. {@link SignalInserter} lets each {@link
  * WatchedMethod} of the JDK send a {@link ReadSignal}, and {@link ReadWatcher} keeps a {@link Read} if the stack shows
  * that the user is its {@link Author}. The clocks are native, and have no code to change; that is why {@link
- * ConstantPool} redirects their callers, which needs no parsing of the methods of every class.
+ * ClockRedirection} redirects their callers.
  */
 package io.balsa.sim.replay;
