@@ -38,7 +38,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- A program gets five jars: this one, Typesafe Config, and three of Jackson. -->
+  <!-- A program gets six jars: this one, Typesafe Config, SLF4J, and three of Jackson. -->
   <dependencies>
     <dependency>
       <groupId>com.typesafe</groupId>
@@ -47,6 +47,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <!-- What the client uses of these three is copied into the jar, in a package of its own. -->
     <dependency>
@@ -78,12 +82,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Used if the program has them. -->
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <optional>true</optional>
-    </dependency>
+    <!-- Used if the program has it. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>

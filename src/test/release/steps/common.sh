@@ -100,7 +100,7 @@ sources() {
 }
 
 run_client() {
-    [ "$(jars "$1" | wc -l)" -eq 5 ] || fail "$1 has not five jars"
+    [ "$(jars "$1" | wc -l)" -eq 6 ] || fail "$1 has not six jars"
     run "$1" 'locked with fence' -Draft.client.timeout=1m Invoice
 }
 

@@ -1,8 +1,5 @@
 package io.balsa.client;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import io.balsa.threads.OwnThreads;
 import com.typesafe.config.Config;
 import io.balsa.Applied;
 import io.balsa.Consistency;
@@ -13,13 +10,15 @@ import io.balsa.config.HttpClientSettings;
 import io.balsa.config.ModulePath;
 import io.balsa.config.ProcessSettings;
 import io.balsa.protocol.Target;
-import io.balsa.protocol.reply.ClientReply;
 import io.balsa.threads.ClientEnvironment;
+import io.balsa.threads.OwnThreads;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The client of a cluster whose nodes run in other processes. One connection serves all threads of a program.
@@ -87,7 +86,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         if (!HttpClientSettings.hasEndpoints(complete)) {
             return Transport.Actors.find().open(complete);
         }
-        ModulePath.warnForClient();
+        ModulePath.requireForClient();
         HttpClientSettings settings = HttpClientSettings.of(complete);
         return HttpTransport.open(settings, new Target(settings.clusterId(), settings.group()), ClientEnvironment.REAL);
     }
@@ -105,7 +104,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
         if (!HttpClientSettings.hasHttp(endpoints)) {
             return Transport.Actors.find().open(endpoints, target, configuration);
         }
-        ModulePath.warnForClient();
+        ModulePath.requireForClient();
         return HttpTransport.open(HttpClientSettings.of(endpoints, configuration), target, ClientEnvironment.REAL);
     }
 
@@ -162,8 +161,8 @@ public final class Connection implements BalsaClient, AutoCloseable {
      */
     public CompletionStage<Shards> shards(String set) {
         Objects.requireNonNull(set, "set");
-        return callbacks.begin(() -> runtime.shards(set)
-                .thenApply(all -> all.through(shard -> shard.with(runtime.adopt(shard.runtime)))));
+        return callbacks.begin(() ->
+                runtime.shards(set).thenApply(all -> all.through(shard -> shard.with(runtime.adopt(shard.runtime)))));
     }
 
     /** Returns the connections to the shards of a set, whose stages complete where those of this one do. */
@@ -195,7 +194,7 @@ public final class Connection implements BalsaClient, AutoCloseable {
     /** Opens a session for {@link #submit(long, long, byte[])}. */
     public CompletionStage<Long> openSession() {
         return callbacks.begin(
-() -> runtime.sendHarmless(answer -> runtime.transport().send(SingleRequest.openSession(), answer)));
+                () -> runtime.sendHarmless(answer -> runtime.transport().send(SingleRequest.openSession(), answer)));
     }
 
     /** Closes a session. Succeeds even if there is no such session. */

@@ -1,7 +1,6 @@
 package io.balsa.config;
 
 import io.balsa.InternalApi;
-import io.balsa.threads.Log;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -13,8 +12,11 @@ import java.util.stream.Collectors;
 @InternalApi
 public final class ModulePath {
     /** Each module with one of its classes, because its jar may be on the class path instead. */
-    private static final Map<String, String> OF_CLIENT =
-            Map.of("com.fasterxml.jackson.databind", "com.fasterxml.jackson.databind.ObjectMapper");
+    private static final Map<String, String> OF_CLIENT = Map.of(
+            "com.fasterxml.jackson.databind",
+            "com.fasterxml.jackson.databind.ObjectMapper",
+            "org.slf4j",
+            "org.slf4j.LoggerFactory");
 
     private static final Map<String, String> OF_CORE = Map.of(
             "com.fasterxml.jackson.databind", "com.fasterxml.jackson.databind.ObjectMapper",
@@ -27,9 +29,11 @@ public final class ModulePath {
 
     private ModulePath() {}
 
-    /** Warns of the modules that {@code balsa-client} lacks. A program that uses no JSON runs without them. */
-    public static void warnForClient() {
-        problem(OF_CLIENT).ifPresent(problem -> new Log(ModulePath.class).warn("{}", problem));
+    /** @throws IllegalStateException naming the modules that {@code balsa-client} lacks */
+    public static void requireForClient() {
+        problem(OF_CLIENT).ifPresent(problem -> {
+            throw new IllegalStateException(problem);
+        });
     }
 
     /** Returns a message that names the modules that {@code balsa-core} lacks, if any. */

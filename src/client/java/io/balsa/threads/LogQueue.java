@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stands between Balsa's threads and the logging backend, whose appenders may block for ever (decision 31). One thread
@@ -147,13 +148,13 @@ public class LogQueue {
     }
 
     private void reportDropped() {
-        report(ordinary, LogQueue.class.getName(), System.Logger.Level.WARNING);
-        report(audit, LogLine.AUDIT, System.Logger.Level.ERROR);
+        report(ordinary, text -> LoggerFactory.getLogger(LogQueue.class).warn(text));
+        report(audit, text -> LoggerFactory.getLogger(LogLine.AUDIT).error(text));
     }
 
-    private void report(WaitingLines lines, String logger, System.Logger.Level level) {
+    private void report(WaitingLines lines, Consumer<String> backend) {
         long count = unreported(lines);
-        if (count > 0 && succeeds(() -> Log.backend(logger, level, null).accept(loss(count, lines == audit)))) {
+        if (count > 0 && succeeds(() -> backend.accept(loss(count, lines == audit)))) {
             synchronized (this) {
                 lines.countReported(count);
             }

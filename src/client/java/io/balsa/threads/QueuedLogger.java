@@ -58,8 +58,19 @@ public final class QueuedLogger {
                         backend.getName(),
                         line.getMessage(),
                         thrown != null,
-                        text -> Log.Slf4j.withContext(
+                        text -> withContext(
                                 context, () -> write(backend, level, marker, text, LogText.escaped(thrown)))));
+    }
+
+    /** @param context an MDC, which may be null */
+    private static void withContext(Map<String, String> context, Runnable task) {
+        Map<String, String> before = MDC.getCopyOfContextMap();
+        MDC.setContextMap(context == null ? Map.of() : context);
+        try {
+            task.run();
+        } finally {
+            MDC.setContextMap(before == null ? Map.of() : before);
+        }
     }
 
     private static void write(Logger backend, Level level, Marker marker, String text, Throwable cause) {

@@ -2,13 +2,13 @@ package io.balsa.it.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.tls.PemSamples;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
 import io.balsa.it.fixture.FirstAnswer;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.tls.PemSamples;
 import io.balsa.tls.keys.SharedSecret;
 import java.io.File;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program is compiled and run with the five jars of {@code balsa-client} alone. */
+/** A program is compiled and run with the six jars of {@code balsa-client} alone. */
 final class ClientJarIT {
     /** What needs the copied modules of Jackson, the copied class of the core, or the log without SLF4J. */
     private static final String MORE = """
@@ -49,13 +49,13 @@ final class ClientJarIT {
     private Path folder;
 
     @Test
-    void theProgramOfTheManualRunsWithFiveJars() throws Exception {
+    void theProgramOfTheManualRunsWithSixJars() throws Exception {
         int port = Ports.free();
         SharedSecret.createIfMissing(folder.resolve("secret"));
         String program = firstProgram("src/site/markdown/client.md", port)
                 .replace("System.out", MORE + "System.out")
                 .replace("SAMPLES", PemSamples.path("root.crt").getParent().toString())
-.replace("SECRET", folder.resolve("secret").toString());
+                .replace("SECRET", folder.resolve("secret").toString());
         Path source = Files.writeString(folder.resolve("Invoice.java"), program);
 
         try (Raft raft = start(port)) {
@@ -66,10 +66,8 @@ final class ClientJarIT {
             assertThat(result.text())
                     .as(result.err())
                     .contains("Visit[at=1970-01-01T00:00:00Z, by=Optional[ann]]", "Optional[node-1]")
-                    .contains(
-                            "depend on balsa-core",
-                            "locked with fence");
-            assertThat(result.err()).contains("has shortened a session's time to live from PT216H");
+                    .contains("depend on balsa-core", "locked with fence");
+            assertThat(result.text()).contains("has shortened a session's time to live from PT216H");
         }
     }
 
@@ -89,7 +87,7 @@ final class ClientJarIT {
         String address = "127.0.0.1:" + Ports.free();
 
         assertTimeouts(
-                source, fiveJars(), "http://" + address, "raft.client.endpoints = \"http://%s\"".formatted(address));
+                source, sixJars(), "http://" + address, "raft.client.endpoints = \"http://%s\"".formatted(address));
         assertTimeouts(
                 source, Shell.HOME + "/lib/*", address, "raft { cluster-id = c, peers.n = \"%s\" }".formatted(address));
     }
@@ -120,7 +118,8 @@ final class ClientJarIT {
 
     private static Shell.Result run(Path source) throws Exception {
         String java = ProcessHandle.current().info().command().orElseThrow();
-        return Shell.run(java, "-XX:TieredStopAtLevel=1", "-cp", fiveJars(), source.toString());
+        String withBackend = sixJars() + File.pathSeparator + String.join(File.pathSeparator, jars("logback-.*"));
+        return Shell.run(java, "-XX:TieredStopAtLevel=1", "-cp", withBackend, source.toString());
     }
 
     private Raft start(int port) {
@@ -136,17 +135,19 @@ final class ClientJarIT {
                 new KeyValueMachine());
     }
 
-    private static String fiveJars() throws IOException {
+    private static String sixJars() throws IOException {
         String version = Shell.HOME.getFileName().toString().substring("balsa-".length());
         Path client = Shell.HOME.resolveSibling("client").resolve("balsa-client-" + version + ".jar");
+        List<String> libraries = jars("(config|slf4j-api|jackson-(core|annotations|databind))-[0-9].*");
+        assertThat(libraries).hasSize(5);
+        return client + File.pathSeparator + String.join(File.pathSeparator, libraries);
+    }
+
+    private static List<String> jars(String names) throws IOException {
         try (Stream<Path> all = Files.list(Shell.HOME.resolve("lib"))) {
-            Stream<Path> libraries = all.filter(jar ->
-                    jar.getFileName().toString().matches("(config|jackson-(core|annotations|databind))-[0-9].*"));
-            List<String> jars = Stream.concat(Stream.of(client), libraries)
+            return all.filter(jar -> jar.getFileName().toString().matches(names))
                     .map(Path::toString)
                     .toList();
-            assertThat(jars).hasSize(5);
-            return String.join(File.pathSeparator, jars);
         }
     }
 }

@@ -52,20 +52,21 @@ final class ModulePathIT {
     }
 
     @Test
-    void theClientNeedsOnlyJackson() throws Exception {
+    void theClientNeedsOnlyJacksonAndSlf4j() throws Exception {
         String version = Shell.HOME.getFileName().toString().substring("balsa-".length());
         Path client = Shell.HOME.resolveSibling("client").resolve("balsa-client-" + version + ".jar");
-        String modules = client + File.pathSeparator + jars("(config|jackson-(core|annotations|databind))-.*");
+        String modules =
+                client + File.pathSeparator + jars("(config|slf4j-api|jackson-(core|annotations|databind))-.*");
         String program = """
             io.balsa.client.Connection.open("http://127.0.0.1:%s").close();
             System.out.println("opened");
             """.formatted(Ports.free());
-        String jackson = "requires com.fasterxml.jackson.databind;";
+        String lines = "requires com.fasterxml.jackson.databind; requires org.slf4j;";
 
         Shell.Result without = run("module shop { requires io.balsa.client; }", program, modules);
-        assertThat(without.err()).contains(jackson);
-        assertThat(without.text()).contains("opened");
-        assertThat(run("module shop { requires io.balsa.client; " + jackson + " }", program, modules)
+        assertThat(without.err()).contains(lines);
+        assertThat(without.text()).doesNotContain("opened");
+        assertThat(run("module shop { requires io.balsa.client; " + lines + " }", program, modules)
                         .text())
                 .contains("opened");
     }
