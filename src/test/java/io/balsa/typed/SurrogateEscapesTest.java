@@ -34,7 +34,7 @@ final class SurrogateEscapesTest {
 
         assertThat(codec.read(new BufferedInputStream(new ByteArrayInputStream(out.toByteArray()))))
                 .isEqualTo(series);
-        assertThat(JsonSyntax.flawIn(out.toByteArray(), 10))
+        assertThat(JsonSyntax.flawIn(out.toByteArray()))
                 .as("for HTTP and the command line")
                 .isEmpty();
     }

@@ -1,6 +1,7 @@
 package io.balsa.tls.keys;
 
 import io.balsa.InternalApi;
+import io.balsa.model.ByteOrderMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -8,15 +9,11 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Reads short text files that people write, in UTF-8. */
 @InternalApi
 public final class TextFile {
-    /** The byte order mark, which Windows programs write before the text. */
-    private static final String MARK = "\uFEFF";
-
     private TextFile() {}
 
     /** The file has another encoding. */
@@ -48,15 +45,11 @@ public final class TextFile {
         CharBuffer text = CharBuffer.allocate(bytes.length);
         if (StandardCharsets.UTF_8
                 .newDecoder()
-                .decode(ByteBuffer.wrap(bytes), text, true)
+                .decode(ByteBuffer.wrap(ByteOrderMark.strip(bytes)), text, true)
                 .isError()) {
             throw new NotUtf8(
                     1 + text.flip().chars().filter(letter -> letter == '\n').count());
         }
-        List<String> lines = new ArrayList<>(text.flip().toString().lines().toList());
-        if (!lines.isEmpty() && lines.get(0).startsWith(MARK)) {
-            lines.set(0, lines.get(0).substring(MARK.length()));
-        }
-        return lines;
+        return text.flip().toString().lines().toList();
     }
 }

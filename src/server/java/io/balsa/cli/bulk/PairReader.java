@@ -39,7 +39,6 @@ final class PairReader {
     private long withoutFlags;
     private long withNamespace;
     private long withValue;
-    private boolean inFirstDocument;
     private boolean knowsExpiries = true;
     private Optional<String> firstIgnoredField = Optional.empty();
 
@@ -68,13 +67,11 @@ final class PairReader {
             if (parser.nextToken() == null) {
                 throw BulkFailures.badInput(input.name() + " is empty", "check the program that has written it");
             }
-            inFirstDocument = true;
             do {
                 readDocument();
-                inFirstDocument = false;
             } while (parser.nextToken() != null);
         } catch (IOException e) {
-            throw input.failure(placeOf(e), e, inFirstDocument);
+            throw input.failure(placeOf(e), e);
         }
         if (isPartial) {
             throw BulkFailures.badInput(

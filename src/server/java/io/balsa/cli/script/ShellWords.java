@@ -2,6 +2,7 @@ package io.balsa.cli.script;
 
 import io.balsa.InternalApi;
 import io.balsa.cli.failure.Failure;
+import io.balsa.model.ByteOrderMark;
 import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +11,6 @@ import java.util.Optional;
 /** Splits a script into its commands, and each into words. {@link ShellWord} has the rules for quoting. */
 @InternalApi
 public final class ShellWords {
-    /** A script from Windows may begin with it, and so may each of several scripts that were joined. */
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
-
     private final ScriptText text;
     private int line;
 
@@ -41,8 +39,9 @@ public final class ShellWords {
         return line;
     }
 
+    /** Each of several scripts that were joined may begin with a byte order mark. */
     private void skipComment() {
-        while (text.isAtBlank() || text.peek() == BYTE_ORDER_MARK) {
+        while (text.isAtBlank() || text.peek() == ByteOrderMark.CHARACTER) {
             text.skip();
         }
         boolean isComment = text.peek() == '#';

@@ -72,10 +72,7 @@ final class JsonBody {
         try {
             document = mapper.readTree(bytes);
         } catch (IOException malformed) {
-            int depth = mapper.getFactory().streamReadConstraints().getMaxNestingDepth();
-            String flaw = JsonSyntax.flawIn(JsonSyntax.withoutMark(bytes), depth)
-                    .orElse("a number, a name or a text in it is too long");
-            throw HttpProblem.badRequest("the body is not valid JSON: " + flaw);
+            throw HttpProblem.badRequest("the body is not valid JSON: " + JsonSyntax.describe(malformed));
         }
         if (document == null || !document.isObject()) {
             throw HttpProblem.badRequest("the body must be an object with " + String.join(", ", fields));

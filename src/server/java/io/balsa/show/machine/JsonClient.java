@@ -12,6 +12,7 @@ import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Freshness;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.model.AllShardsQuery;
+import io.balsa.model.ByteOrderMark;
 import io.balsa.model.MachineAddress;
 import io.balsa.show.Answer;
 import io.balsa.show.JsonSyntax;
@@ -79,8 +80,8 @@ public final class JsonClient {
                     "no request is called \"" + name
                             + "\": give the name of its record without package or outer class");
         }
-        byte[] fields = json.length == 0 ? "{}".getBytes(UTF_8) : JsonSyntax.withoutMark(json);
-        JsonText.flawIn(fields).ifPresent(flaw -> {
+        byte[] fields = json.length == 0 ? "{}".getBytes(UTF_8) : ByteOrderMark.strip(json);
+        JsonSyntax.flawIn(fields).ifPresent(flaw -> {
             throw new MachineRefusal(Kind.MALFORMED, "this " + name + " is not valid JSON: " + flaw);
         });
         byte[] head = (name + " ").getBytes(UTF_8);

@@ -54,7 +54,7 @@ final class BodyFuzzTest {
         byte[] second = "{\"add\":[{\"key\":\"k\"},{}]}".getBytes(StandardCharsets.UTF_8);
 
         assertThatThrownBy(() -> JsonBody.parse(JsonBody.mapper(DEPTH), comma, FIELDS))
-                .hasMessage("the body is not valid JSON: line 2, column 10: remove this comma before }");
+                .hasMessageContainingAll("the body is not valid JSON: line 3, column 1: ", "'}'");
         assertThatThrownBy(() -> JsonBody.parse(JsonBody.mapper(DEPTH), second, FIELDS)
                         .objects("add", item -> item.text("key"), "key"))
                 .hasMessage("add[1]: key is missing");

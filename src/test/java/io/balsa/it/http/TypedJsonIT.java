@@ -107,7 +107,7 @@ final class TypedJsonIT {
                 "queries/AtLeast                  | {}                  | 422 | AtLeast(long count)",
                 "commands/Ping                    | {'a':1              | 400 | is not valid JSON",
                 "commands/Ping                    | {} {}               | 400 | more follows",
-                "queries/AtLeast                  | {'count':1,'count':2} | 400 | is given twice",
+                "queries/AtLeast                  | {'count':1,'count':2} | 400 | Duplicate field",
                 "commands/balsa.RemoveReader      | 7                   | 400 | no request is called",
                 "commands/Ping%20x                | {}                  | 400 | no request is called",
                 "commands/Ping?machine=A          | {}                  | 400 | lower case",
