@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.balsa.config.file.FileText;
 import io.balsa.config.file.Includes;
 import io.balsa.config.file.ServiceLinks;
 import java.nio.file.Files;
@@ -26,10 +25,8 @@ final class ConfigFiles {
     private static final String SERVICE_LINK = "the environment variable {} = {} is ignored: Kubernetes sets it for a"
             + " Service of that name. enableServiceLinks: false in the pod's spec keeps such variables away";
 
-    private static final String UTF16 = "is in UTF-16, as Notepad and PowerShell save it. Use UTF-8";
-    private static final String QUOTES = "the line has typographic quotation marks; HOCON knows only straight ones. ";
-    private static final String BACKSLASH = ". In a path of Windows, write / for each backslash";
-    private static final String SYNTAX = ". Check the braces, brackets and quotation marks up to this line";
+    private static final String SYNTAX = ". The file must be HOCON in UTF-8. Check the braces and quotation marks up to"
+            + " this line, and in a path write / for each backslash";
 
     private ConfigFiles() {}
 
@@ -126,9 +123,6 @@ final class ConfigFiles {
             String what = Files.exists(file) ? "not a file that can be read" : "no such file";
             throw new BadConfigException(List.of(new Problem(file.toString(), 0, what)));
         }
-        if (FileText.of(file).isUtf16()) {
-            throw new BadConfigException(List.of(new Problem(file.toString(), 0, UTF16)));
-        }
         Includes includes = Includes.of(file);
         try {
             // The library finds included files in the same folder only when the path of the file has a folder.
@@ -143,30 +137,28 @@ final class ConfigFiles {
                         .map(include -> new Problem(file.toString(), include.line(), include.text()))
                         .toList());
             }
-            return parsed;
+            return requireUtf8(parsed);
         } catch (ConfigException notHocon) {
             throw bad(notHocon, file.toString());
         }
+    }
+
+    /** A short file in UTF-16 can be valid HOCON, with zeros in its keys. Nothing would read those. */
+    private static Config requireUtf8(Config parsed) {
+        parsed.root().forEach((key, value) -> {
+            if (key.contains("\0")) {
+                throw BadConfigException.of(value.origin(), "is not in UTF-8. Save it in that encoding");
+            }
+        });
+        return parsed;
     }
 
     private static BadConfigException bad(ConfigException failure, String file) {
         if (failure.origin() == null) {
             return new BadConfigException(List.of(new Problem(file, 0, failure.getMessage())));
         }
-        // The library asks for a parenthesis where a brace is missing.
-        String text = failure.getMessage()
-                .replace(failure.origin().description() + ": ", "")
-                .replace("a close parentheses ')' here, not: end of file", "a closing brace '}' here, at the end");
-        if (failure.origin().filename() == null) {
-            return new BadConfigException(List.of(Problem.at(failure.origin(), text)));
-        }
-        FileText saved = FileText.of(Path.of(failure.origin().filename()));
-        if (saved.isUtf16()) {
-            return new BadConfigException(List.of(Problem.at(failure.origin().withLineNumber(-1), UTF16)));
-        }
-        boolean quotes = saved.hasTypographicQuotes(failure.origin().lineNumber());
-        String advice = saved.hasBackslash(failure.origin().lineNumber()) ? BACKSLASH : SYNTAX;
-        String next = failure instanceof ConfigException.Parse ? advice : "";
-        return new BadConfigException(List.of(Problem.at(failure.origin(), quotes ? QUOTES + text : text + next)));
+        String text = failure.getMessage().replace(failure.origin().description() + ": ", "");
+        String next = failure instanceof ConfigException.Parse ? SYNTAX : "";
+        return new BadConfigException(List.of(Problem.at(failure.origin(), text + next)));
     }
 }

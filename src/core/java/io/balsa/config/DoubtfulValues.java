@@ -4,14 +4,8 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import io.balsa.config.file.FileText;
-import io.balsa.config.file.RepeatedKeys;
 import io.balsa.config.file.UnexpandedPath;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,13 +13,11 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Warns of valid settings that probably do not do what was meant: a number without a unit, a key that is set twice, a
- * value that a comment cuts off, or one that another setting turns off. A node refuses a number without a unit.
+ * Warns of valid settings that probably do not do what was meant: a number without a unit, or a value that another
+ * setting turns off. A node refuses a number without a unit.
  */
 final class DoubtfulValues {
     private final ConfigReader configReader;
-    private final RepeatedKeys repeated = new RepeatedKeys();
-    private final Map<String, FileText> files = new HashMap<>();
 
     /** The values below {@code raft} that a person has typed, by their keys. */
     private final SortedMap<String, ConfigValue> typed = new TreeMap<>();
@@ -50,7 +42,6 @@ final class DoubtfulValues {
 
     private void checkEach(BiConsumer<String, String> withoutUnit) {
         typed.forEach((key, value) -> missingUnit(key, value).ifPresent(why -> withoutUnit.accept(key, why)));
-        typed.forEach(this::checkLine);
     }
 
     /** Checks the settings of a node inside another program, which by default serves no HTTP. */
@@ -114,21 +105,6 @@ final class DoubtfulValues {
         return ConfigReader.find(configReader.known().atKey("raft"), key)
                 .filter(usual -> configReader.usable(key))
                 .flatMap(usual -> ValueType.missingUnit(value, usual));
-    }
-
-    private void checkLine(String key, ConfigValue value) {
-        ConfigOrigin origin = value.origin();
-        if (origin.filename() == null || !Files.isRegularFile(Path.of(origin.filename()))) {
-            return;
-        }
-        FileText file = files.computeIfAbsent(origin.filename(), name -> FileText.of(Path.of(name)));
-        if (file.isCutOff(origin.lineNumber(), text(value))) {
-            warn(key, "ends at # or //, which begin a comment. Put the value in double quotes, or a blank after it");
-        }
-        if (file.assignments(key) > 1) {
-            repeated.findInFile(origin, key)
-                    .ifPresent(line -> warn(key, "is also set in line " + line + ", which has no effect. Remove one"));
-        }
     }
 
     private void warnOfSection(String section, String reason) {

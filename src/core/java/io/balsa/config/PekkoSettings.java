@@ -10,12 +10,12 @@ import io.balsa.config.file.UnexpandedPath;
 import io.balsa.model.HostName;
 import io.balsa.model.NodeId;
 import io.balsa.model.OperatingSystem;
+import io.balsa.tls.TokenFile;
 import io.balsa.tls.keys.CertificateIdentity;
 import io.balsa.tls.keys.KeyFiles;
 import io.balsa.tls.keys.SharedSecret;
 import io.balsa.tls.keys.TlsFiles;
 import io.balsa.tls.keys.TlsSettings;
-import io.balsa.tls.TokenFile;
 import io.balsa.tls.keys.UnusableFileException;
 import java.time.Duration;
 import java.util.List;
@@ -223,7 +223,7 @@ public final class PekkoSettings {
 
     private static void report(ConfigReader configReader, UnusableFileException unusable) {
         String key = unusable.key();
-        String hint = UnexpandedPath.hint(key, configReader.read(key, ValueType.TEXT), configReader.origin(key))
+        String hint = UnexpandedPath.hint(configReader.read(key, ValueType.TEXT))
                 .map(why -> ". It " + why)
                 .orElse("");
         configReader.addProblem(key, unusable.getMessage() + hint);

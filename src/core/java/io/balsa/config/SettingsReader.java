@@ -238,7 +238,7 @@ final class SettingsReader {
                 configReader.path(key, text, "must be the path of a folder").resolve(own);
         Optional<String> mistake = text.isBlank()
                 ? Optional.of(NO_FOLDER)
-                : UnexpandedPath.hint(key, text, configReader.origin(key)).or(() -> UnexpandedPath.leftover(text));
+                : UnexpandedPath.hint(text).or(() -> UnexpandedPath.leftover(text));
         mistake.ifPresent(why -> {
             if (Files.isDirectory(folder)) {
                 configReader.warn(Problem.at(
@@ -391,7 +391,7 @@ final class SettingsReader {
     private Settings.Tracing tracing(NodeId nodeId) {
         String key = "raft.trace.file";
         String text = configReader.read(key, ValueType.TEXT);
-        UnexpandedPath.hint(key, text, configReader.origin(key)).ifPresent(why -> configReader.reject(key, why));
+        UnexpandedPath.hint(text).ifPresent(why -> configReader.reject(key, why));
         String file = text.replace("%n", nodeId.name());
         Path path = configReader.path(key, file, "must be the path of a file");
         return new Settings.Tracing(

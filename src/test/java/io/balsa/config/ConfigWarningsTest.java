@@ -58,11 +58,6 @@ final class ConfigWarningsTest {
                 "key-store = k | nothing reads it. Did you mean raft.tls.key-store?",
                 "http.prot = 1 | Did you mean raft.http.port?",
                 "akka { a = 1, b = 2 } | 2 akka.a  is outside raft { }, and nothing reads it. Remove it",
-                "raft.priority = 1¶raft.priority = 2 | 3 raft.priority  is also set in line 2",
-                "raft.cluster-id = d | 2 raft.cluster-id  is also set in line 1",
-                "raft.http {¶port = 1¶host = localhost¶port = 2¶} | 5 raft.http.port  is also set in line 3",
-                "raft.data-dir = /srv//raft | raft.data-dir  ends at # or //",
-                "raft.client.token = abc#def | raft.client.token  ends at # or //",
                 "raft.tls.key-store = k.p12 | has no effect, because raft.tls.enabled and raft.http.tls are off",
                 "raft.http { enabled = off, port = 1 } | raft.http.port  has no effect, because raft.http.enabled",
                 "raft { tls.key-file = k, client.endpoints = \"http://h:1\" } | raft.tls.key-file  has no effect",
@@ -74,7 +69,6 @@ final class ConfigWarningsTest {
                 "raft.machines.bank = a.Bank, tls.enabled = true | so Balsa ignores it. Write raft.tls.enabled",
                 "raft.state-machine = a.Bank, token-file = t | or raft.http.token-file?",
                 "raft.state-machine = a.Bank, http.tokens-file = t | Did you mean raft.http.token-file?",
-                "raft.peers.m = \"m:1\"¶raft.peers.m = \"m:2\" | 3 raft.peers.m  is also set in line 2",
                 "raft.trace.max-size = 2 MiB | because raft.trace.file is not set",
                 "raft.trace.file = \"t\"; | has a semicolon"
             })

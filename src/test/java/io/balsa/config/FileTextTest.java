@@ -32,9 +32,9 @@ final class FileTextTest {
 
     @Test
     void anEncodingThatHoconDoesNotKnow() {
-        assertThatThrownBy(() -> load(SOUND, StandardCharsets.UTF_16)).hasMessageEndingWith("Use UTF-8");
+        assertThatThrownBy(() -> load(SOUND, StandardCharsets.UTF_16)).hasMessageContaining("in UTF-8");
         assertThatThrownBy(() -> load("\uFEFF" + SOUND, StandardCharsets.UTF_16LE))
-                .hasMessageContaining("node.conf is in UTF-16");
+                .hasMessageContainingAll("node.conf", "in UTF-8");
     }
 
     @Test
@@ -42,7 +42,11 @@ final class FileTextTest {
         Files.writeString(folder.resolve("cluster.conf"), SOUND, StandardCharsets.UTF_16);
 
         assertThatThrownBy(() -> load("include \"cluster.conf\"", StandardCharsets.UTF_8))
-                .hasMessageContaining("cluster.conf is in UTF-16");
+                .hasMessageContainingAll("cluster.conf", "in UTF-8");
+
+        Files.writeString(folder.resolve("cluster.conf"), "raft.priority = 2", StandardCharsets.UTF_16);
+        assertThatThrownBy(() -> load(SOUND + "include \"cluster.conf\"", StandardCharsets.UTF_8))
+                .hasMessageContainingAll("cluster.conf", "in UTF-8");
     }
 
     /** Another encoding is harmless in a comment, but in a path it names another folder. */
@@ -64,8 +68,7 @@ final class FileTextTest {
     @Test
     void aBraceThatIsNotClosed() {
         assertThatThrownBy(() -> load(SOUND + "raft {\n", StandardCharsets.UTF_8))
-                .hasMessageContaining("expecting a closing brace '}' here")
-                .hasMessageContaining("Check the braces, brackets and quotation marks up to this line");
+                .hasMessageContainingAll("node.conf:4", "Check the braces");
     }
 
     @Test
@@ -73,8 +76,7 @@ final class FileTextTest {
         String peer = "raft.peers.n2 = \u201Cpekko://raft@127.0.0.1:7052/user/raft\u201D";
 
         assertThatThrownBy(() -> load(SOUND + peer, StandardCharsets.UTF_8))
-                .hasMessageContaining(
-                        "node.conf:3 the line has typographic quotation marks; HOCON knows only straight");
+                .hasMessageContainingAll("node.conf:3", "quotation marks");
         assertThatThrownBy(() -> load(SOUND + "raft.data-dir = \u201C/data\u201D", StandardCharsets.UTF_8))
                 .hasMessageContaining("has quotation marks that HOCON reads as a part of it. Use straight double ones");
     }

@@ -1,5 +1,7 @@
 package io.balsa.config.file;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -12,7 +14,9 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import io.balsa.InternalApi;
 import java.io.File;
+import java.io.IOException;
 import java.net.URL;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,9 +117,14 @@ public final class Includes implements ConfigIncluder, ConfigIncluderFile, Confi
 
     /** Returns the line of an include, which the library does not tell; 0 when it is in an included file. */
     private int line(String what) {
-        List<Boolean> named = FileText.of(file).lines().stream()
-                .map(line -> line.contains("include") && line.contains(what))
-                .toList();
-        return 1 + named.indexOf(true);
+        try {
+            List<Boolean> named = new String(Files.readAllBytes(file), UTF_8)
+                    .lines()
+                    .map(line -> line.contains("include") && line.contains(what))
+                    .toList();
+            return 1 + named.indexOf(true);
+        } catch (IOException gone) {
+            return 0;
+        }
     }
 }

@@ -9,10 +9,9 @@ import java.io.File;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 
-/** Finds keys that a file sets twice. HOCON silently uses the last value. */
+/** Finds a member that a file names twice. HOCON uses the last address, and the cluster would be one node short. */
 @InternalApi
 public final class RepeatedKeys {
     /** A text that does not occur in configurations. */
@@ -28,30 +27,10 @@ public final class RepeatedKeys {
      * @return the line of the value that HOCON ignores
      */
     public Optional<Integer> find(ConfigOrigin origin, String key) {
-        return find(origin, key, RepeatedKeys::before);
-    }
-
-    /**
-     * Looks for a second value anywhere in that file. A substitution is no second value, because {@code port =
-     * ${?PORT}} after {@code port = 1} is the usual way to give a default.
-     *
-     * @return the line of the value that HOCON ignores
-     */
-    public Optional<Integer> findInFile(ConfigOrigin origin, String key) {
-        return find(origin, key, (text, marked) -> {
-            boolean repeated = FileText.assignments(text, key) > FileText.assignments(marked, key);
-            boolean substituted = text.split("\\$\\{", -1).length > marked.split("\\$\\{", -1).length;
-            return repeated && !substituted ? Optional.of(line(text, firstChange(text, marked))) : Optional.empty();
-        });
-    }
-
-    /** @param comparison gets the text of the file before and after the library has replaced the value by the mark */
-    private Optional<Integer> find(
-            ConfigOrigin origin, String key, BiFunction<String, String, Optional<Integer>> comparison) {
         return Optional.ofNullable(origin.filename())
                 .flatMap(file -> documents.computeIfAbsent(file, RepeatedKeys::parse))
                 .flatMap(document -> pathIn(document, key)
-                        .flatMap(path -> comparison.apply(
+                        .flatMap(path -> before(
                                 document.render(),
                                 document.withValueText(path, MARK).render())));
     }

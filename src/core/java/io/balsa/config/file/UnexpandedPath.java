@@ -1,12 +1,7 @@
 package io.balsa.config.file;
 
-import com.typesafe.config.ConfigOrigin;
-import com.typesafe.config.ConfigUtil;
 import io.balsa.InternalApi;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -16,20 +11,14 @@ import java.util.regex.Pattern;
  */
 @InternalApi
 public final class UnexpandedPath {
-    private static final String STEP = "(?<![^/])";
-    private static final Pattern MEANT = Pattern.compile(
-            "\\$\\{(\\??[^}]+)}|" + STEP + "\\$([A-Za-z_]\\w*)|" + STEP + "%([A-Za-z_]\\w+)%|^(~)(?=/|$)");
+    /** A variable, a home folder, the output of a program, a template, or a URL. */
+    private static final Pattern EXPRESSION = Pattern.compile(
+            "\\$\\{[^}]+}|(?<![^/])(\\$[A-Za-z_]|%[A-Za-z_]\\w+%)|^~(\\w[^/]*)?(/|$)|\\$\\(|`|\\{\\{|^file:");
 
     private static final String QUOTED = "['\u201C-\u201F\u2018-\u201B].*";
 
     /** The character that replaces invalid bytes. */
     private static final char REPLACED = '\uFFFD';
-
-    /**
-     * Expressions that HOCON has no replacement for: the home of another user, the output of a program, a template, a
-     * URL.
-     */
-    private static final Pattern FOREIGN = Pattern.compile("^~\\w[^/]*(/|$)|\\$\\(|`|\\{\\{|^file:");
 
     private UnexpandedPath() {}
 
@@ -37,7 +26,7 @@ public final class UnexpandedPath {
      * Returns what is wrong with a path and what to write instead, if it looks like a mistake. The text completes "PATH
      * …".
      */
-    public static Optional<String> hint(String key, String path, Optional<ConfigOrigin> origin) {
+    public static Optional<String> hint(String path) {
         if (path.indexOf(REPLACED) >= 0) {
             return Optional.of("has letters that are not in UTF-8. Save the file in that encoding");
         } else if (path.matches(QUOTED)) {
@@ -45,16 +34,9 @@ public final class UnexpandedPath {
         } else if (!path.equals(path.strip())) {
             return Optional.of("begins or ends with a blank. Remove it");
         }
-        boolean found = MEANT.matcher(path).find();
-        if (!found && !FOREIGN.matcher(path).find()) {
-            return Optional.empty();
-        }
-        boolean file = origin.map(ConfigOrigin::filename).isPresent();
-        return Optional.of(
-                found && file
-                        ? "is used literally: HOCON replaces nothing within quotes, and never ~. Write " + key + " = "
-                                + hocon(path)
-                        : "is used literally: nothing in it is replaced. Write the whole path");
+        return Optional.of("is used literally: nothing in it is replaced. Write the whole path, or in a file put a"
+                        + " variable outside the quotes, as in ${HOME}\"/data\"")
+                .filter(hint -> EXPRESSION.matcher(path).find());
     }
 
     /**
@@ -70,32 +52,5 @@ public final class UnexpandedPath {
         return path.matches("\".*\"")
                 ? Optional.of("has quotation marks as a part of it. Remove them")
                 : Optional.empty();
-    }
-
-    /** Returns the path in HOCON: variables outside quotes, the rest within. */
-    private static String hocon(String path) {
-        List<String> parts = new ArrayList<>();
-        Matcher meant = MEANT.matcher(path);
-        int end = 0;
-        while (meant.find()) {
-            parts.add(quoted(path.substring(end, meant.start())));
-            parts.add("${" + name(meant) + "}");
-            end = meant.end();
-        }
-        parts.add(quoted(path.substring(end)));
-        return String.join("", parts);
-    }
-
-    private static String quoted(String text) {
-        return text.isEmpty() ? "" : ConfigUtil.quoteString(text);
-    }
-
-    private static String name(Matcher meant) {
-        if (meant.group(4) != null) {
-            return "HOME";
-        }
-        return Optional.ofNullable(meant.group(1))
-                .or(() -> Optional.ofNullable(meant.group(2)))
-                .orElseGet(() -> meant.group(3));
     }
 }
