@@ -3,6 +3,7 @@ package io.balsa.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValue;
+import io.balsa.model.ByteSize;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -24,7 +25,7 @@ record ValueType<T extends Comparable<T>>(String what, BiFunction<Config, String
     static final ValueType<Duration> DURATION =
             new ValueType<>("a duration, for example 100 ms", Config::getDuration, ValueType::showDuration);
     static final ValueType<Long> SIZE =
-            new ValueType<>("a size in bytes, for example 1 MiB", Config::getBytes, ValueType::showSize);
+            new ValueType<>("a size in bytes, for example 1 MiB", Config::getBytes, ByteSize::exact);
     static final ValueType<Long> COUNT = new ValueType<>("a whole number", ValueType::getWhole, String::valueOf);
     static final ValueType<Boolean> SWITCH = new ValueType<>("on or off", Config::getBoolean, on -> on ? "on" : "off");
     static final ValueType<String> TEXT = new ValueType<>("a text", Config::getString, text -> "\"" + text + "\"");
@@ -60,12 +61,5 @@ record ValueType<T extends Comparable<T>>(String what, BiFunction<Config, String
     static String showDuration(Duration duration) {
         long millis = duration.toMillis();
         return millis >= 10_000 && millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
-    }
-
-    static String showSize(long bytes) {
-        if (bytes >= KIB * KIB && bytes % (KIB * KIB) == 0) {
-            return bytes / (KIB * KIB) + " MiB";
-        }
-        return bytes >= KIB && bytes % KIB == 0 ? bytes / KIB + " KiB" : bytes + " B";
     }
 }

@@ -39,8 +39,10 @@ public final class Waits {
         return completed.getCount() == 0;
     }
 
-    /** Returns why a stage has failed, without the wrapper that dependent stages add; null for null. */
+    /** Returns why a stage has failed, without the wrappers that dependent stages add; null for null. */
     public static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? causeOf(failure.getCause())
+                : failure;
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import com.typesafe.config.ConfigOrigin;
+import io.balsa.model.ByteSize;
 import io.balsa.model.PeerAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,7 +76,7 @@ final class CrossChecks {
     }
 
     private void fitsIntoFrame(String key, long bytes, long frame) {
-        String room = "at least " + ValueType.showSize(ENVELOPE) + " less than";
+        String room = "at least " + ByteSize.exact(ENVELOPE) + " less than";
         require(bytes + ENVELOPE <= frame, new Value(key, bytes), room, new Value(LARGE_FRAME, frame));
     }
 
@@ -96,7 +97,7 @@ final class CrossChecks {
             if (value instanceof Duration duration) {
                 return ValueType.showDuration(duration);
             }
-            return value instanceof Long bytes ? ValueType.showSize(bytes) : value.toString();
+            return value instanceof Long bytes ? ByteSize.exact(bytes) : value.toString();
         }
     }
 }

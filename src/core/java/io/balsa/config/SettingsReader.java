@@ -3,6 +3,7 @@ package io.balsa.config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueType;
 import io.balsa.config.file.UnexpandedPath;
+import io.balsa.model.ByteSize;
 import io.balsa.model.Configuration;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
@@ -380,7 +381,7 @@ final class SettingsReader {
                     case "off", "false" -> Long.MAX_VALUE;
                     default -> config.getBytes(path);
                 },
-                ValueType::showSize);
+                ByteSize::exact);
         long bytes = configReader.read(key, quota);
         if (bytes < 64 * KIB) {
             configReader.reject(key, "must be at least 64 KiB; write off for no limit");

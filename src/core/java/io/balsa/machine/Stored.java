@@ -2,7 +2,7 @@ package io.balsa.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
-import io.balsa.protocol.reply.RefusedCommand;
+import io.balsa.model.ByteSize;
 import io.balsa.storage.FolderRefusedException;
 import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
@@ -48,8 +48,8 @@ public interface Stored {
     /** Returns why a server cannot have the key-value store on the heap. */
     static FolderRefusedException tooLargeForHeap(long bytes, long quota) {
         return new FolderRefusedException("the key-value store has been on disk, and would take "
-                + RefusedCommand.size(bytes) + " of heap, more than this node's raft.quota of "
-                + RefusedCommand.size(quota) + ": set raft.store.key-values = disk, or give the node more heap;"
+                + ByteSize.rounded(bytes) + " of heap, more than this node's raft.quota of "
+                + ByteSize.rounded(quota) + ": set raft.store.key-values = disk, or give the node more heap;"
                 + " if keys were deleted since, take a snapshot on disk first; nothing is lost");
     }
 

@@ -3,6 +3,7 @@ package io.balsa.shard;
 import io.balsa.config.Settings;
 import io.balsa.storage.Disk;
 import io.balsa.storage.FileDisk;
+import io.balsa.storage.Folders;
 import io.balsa.storage.GuardedDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -69,13 +69,8 @@ record FileShardDisks(Settings node) implements ShardDisks {
     /** Follows no link, so files that an operator has put elsewhere stay there. */
     @Override
     public void finishDeleting(String group) throws IOException {
-        if (!Files.exists(renamed(group), LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(renamed(group))) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        if (Files.exists(renamed(group), LinkOption.NOFOLLOW_LINKS)) {
+            Folders.delete(renamed(group));
         }
     }
 

@@ -2,12 +2,12 @@ package io.balsa.shard;
 
 import io.balsa.config.Settings;
 import io.balsa.model.Allotment.Resource;
+import io.balsa.model.ByteSize;
 import io.balsa.model.Decisions;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.QuotaOffer.Room;
 import io.balsa.protocol.ShardReport;
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.role.replica.QuotaPool;
 import java.util.HashMap;
 import java.util.Map;
@@ -178,7 +178,7 @@ final class NodeQuota implements QuotaPool {
                         Alarm.QUOTA_WARNING,
                         false,
                         "the groups on " + node.nodeId() + " take " + percent + " % of its " + resource.setting()
-                                + " of " + RefusedCommand.size(limit)
+                                + " of " + ByteSize.rounded(limit)
                                 + "; at 100 % writes that make them grow are refused",
                         "client.sh shard list shows their sizes; delete data, raise the quota, or add nodes and run"
                                 + " client.sh shard balance"));

@@ -1,5 +1,6 @@
 package io.balsa.rocksdb;
 
+import io.balsa.model.ByteSize;
 import io.balsa.model.EngineReserve;
 import io.balsa.model.OwnerOnly;
 import io.balsa.storage.CorruptionException;
@@ -220,7 +221,7 @@ final class RocksEngine implements Engine {
         long needed = stats().tableBytes() + reserve();
         if (halted || read(disk::room) < needed) {
             throw new StorageFullException(
-                    "rewriting the state on disk needs " + (needed >> 20) + " MiB of free space");
+                    "rewriting the state on disk needs " + ByteSize.rounded(needed) + " of free space");
         }
         repeat(this::flushUnlessStopped);
         try (CompactRangeOptions cancellable = new CompactRangeOptions()) {

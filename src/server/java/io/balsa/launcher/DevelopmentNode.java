@@ -4,15 +4,13 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.config.HttpSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Problem;
+import io.balsa.platform.lookup.Addresses;
 import io.balsa.protocol.RaftMessage;
-import java.io.File;
+import io.balsa.storage.Folders;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -117,11 +115,7 @@ final class DevelopmentNode {
     }
 
     private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException inUse) {
-            return false;
-        }
+        return Addresses.freePort(InetAddress.getLoopbackAddress(), port).isPresent();
     }
 
     /**
@@ -141,8 +135,8 @@ final class DevelopmentNode {
     }
 
     private static CompletionStage<Done> delete(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+        try {
+            Folders.delete(folder);
             return CompletableFuture.completedFuture(Done.getInstance());
         } catch (IOException unreadable) {
             return CompletableFuture.failedFuture(unreadable);

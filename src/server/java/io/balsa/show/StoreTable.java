@@ -1,7 +1,7 @@
 package io.balsa.show;
 
+import io.balsa.model.ByteSize;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.StoreStatus;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +18,8 @@ final class StoreTable {
                 .flatMap(node -> node.status().flatMap(Status::store).stream())
                 .findFirst()
                 .filter(store -> store.usedBytes() > 0 || store.quotaBytes() > 0)
-                .map(store -> "  on disk " + RefusedCommand.size(store.usedBytes())
-                        + (store.quotaBytes() > 0 ? " of " + RefusedCommand.size(store.quotaBytes()) : ""))
+                .map(store -> "  on disk " + ByteSize.rounded(store.usedBytes())
+                        + (store.quotaBytes() > 0 ? " of " + ByteSize.rounded(store.quotaBytes()) : ""))
                 .orElse("");
     }
 
@@ -41,6 +41,6 @@ final class StoreTable {
     }
 
     private static String size(Optional<StoreStatus> store, ToLongFunction<StoreStatus> bytes) {
-        return store.map(bytes::applyAsLong).map(RefusedCommand::size).orElse(null);
+        return store.map(bytes::applyAsLong).map(ByteSize::rounded).orElse(null);
     }
 }

@@ -3,10 +3,9 @@ package io.balsa.spring;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
+import io.balsa.platform.lookup.Addresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,15 +25,7 @@ final class DevelopmentCluster {
 
     private final Path folder = Path.of(System.getProperty("java.io.tmpdir"), "balsa-dev-" + UUID.randomUUID());
     private final Path secret = folder.resolve("tools.secret");
-    private final String address = HOST + ":" + freePort();
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException none) {
-            throw new UncheckedIOException("no port of " + HOST + " is free for Balsa's development node", none);
-        }
-    }
+    private final String address = HOST + ":" + Addresses.freeLoopbackPort();
 
     /** Returns the settings of the application, without those that belong to its real cluster. */
     Config settings(Config ofApplication) {

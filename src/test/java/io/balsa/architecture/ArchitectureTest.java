@@ -46,8 +46,8 @@ final class ArchitectureTest {
 
     /**
      * Each package with the packages that it may import. Every package may also import itself, {@code model}, {@code
-     * threads}, and the {@link #SHARED_VALUES}. A nested package has its own rules: the verbs for the folder of a
-     * stopped node do not use the cluster, and they are the only verbs that use the storage.
+     * threads}, {@code dispatch} and the {@link #SHARED_VALUES}. A nested package has its own rules: the verbs for the
+     * folder of a stopped node do not use the cluster, and they are the only verbs that use the storage.
      */
     private static final Map<String, List<String>> ALLOWED_IMPORTS = Map.ofEntries(
             Map.entry("model", List.of()),
@@ -66,6 +66,7 @@ final class ArchitectureTest {
             Map.entry("measure", List.of()),
             Map.entry("monitor", List.of("config", "measure", "protocol", "trace")),
             Map.entry("threads", List.of()),
+            Map.entry("dispatch", List.of()),
             Map.entry("journal", List.of("storage", "protocol", "measure")),
             Map.entry("store", List.of("storage")),
             Map.entry("rocksdb", List.of("storage", "store")),
@@ -165,6 +166,7 @@ final class ArchitectureTest {
             Map.entry("cli.script", List.of("cli.failure", "show")),
             Map.entry("cli.program", List.of("cli.failure")),
             Map.entry("cli.bench", List.of()),
+            Map.entry("cli.local", List.of("cli", "client", "kv", "platform", "protocol", "show")),
             Map.entry("cli.prompt", List.of("config")),
             Map.entry(
                     "cli.bulk",
@@ -382,7 +384,7 @@ final class ArchitectureTest {
     }
 
     private static ArchRule wall(String room, List<String> doors) {
-        String[] open = Stream.concat(Stream.of(room, "model", "threads"), doors.stream())
+        String[] open = Stream.concat(Stream.of(room, "model", "threads", "dispatch"), doors.stream())
                 .map(ArchitectureTest::room)
                 .toArray(String[]::new);
         return noClasses()
@@ -391,7 +393,7 @@ final class ArchitectureTest {
                 .dependOnClassesThat(resideInAPackage("io.balsa..")
                         .and(not(resideInAnyPackage(open)))
                         .and(not(SHARED_VALUES)))
-                .as(room + " imports only itself, model, threads and " + doors);
+                .as(room + " imports only itself, model, threads, dispatch and " + doors);
     }
 
     private static String[] within(String room) {

@@ -1,11 +1,10 @@
 package io.balsa.testkit;
 
+import io.balsa.storage.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** The temporary folder with the data folders of a test cluster's nodes. */
 record ClusterFiles(Path folder) {
@@ -18,10 +17,8 @@ record ClusterFiles(Path folder) {
     }
 
     void delete() {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            Folders.delete(folder);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + folder + ": delete it by hand", e);
         }

@@ -1,11 +1,12 @@
 package io.balsa.testkit;
 
 import io.balsa.InternalApi;
+import io.balsa.platform.lookup.Addresses;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -29,11 +30,9 @@ public final class ReservedPort implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getAllByName(HOST)[0], number);
         this.number = number;
         this.mark = new DatagramSocket(address);
-        try (ServerSocket trial = new ServerSocket()) {
-            trial.bind(address);
-        } catch (IOException inUse) {
+        if (Addresses.freePort(address.getAddress(), number).isEmpty()) {
             mark.close();
-            throw inUse;
+            throw new BindException("the TCP port " + number + " is in use");
         }
     }
 

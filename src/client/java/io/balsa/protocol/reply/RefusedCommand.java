@@ -1,9 +1,9 @@
 package io.balsa.protocol.reply;
 
 import io.balsa.InternalApi;
+import io.balsa.model.ByteSize;
 import io.balsa.protocol.reply.ClientReply.Status;
 import java.nio.ByteBuffer;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -70,27 +70,17 @@ public record RefusedCommand(Cause cause, long used, long limit) {
     /** Returns why the command was not applied, for people to read. */
     public String problem() {
         if (isForWithheldRoom()) {
-            return "the state takes " + size(used) + ", and the other " + size(limit - used)
+            return "the state takes " + ByteSize.rounded(used) + ", and the other " + ByteSize.rounded(limit - used)
                     + " of the quota are kept for groups that are out of reach";
         }
         return switch (cause) {
             case QUOTA ->
-                "the state takes " + size(used) + " of its quota of " + size(limit)
+                "the state takes " + ByteSize.rounded(used) + " of its quota of " + ByteSize.rounded(limit)
                         + ", and the command could make it grow";
             case SKIPPED -> "the state machine failed on the command, and an operator had it skipped";
             case SESSIONS_FULL ->
                 used + " sessions hold something, and raft.session.max and raft.quota leave room for " + limit;
         };
-    }
-
-    /** Returns a number of bytes for people to read. */
-    public static String size(long bytes) {
-        if (bytes >= 10L << 30) {
-            return String.format(Locale.ROOT, "%.1f GiB", bytes / (1024.0 * 1024 * 1024));
-        }
-        return bytes < 1024 * 1024
-                ? bytes / 1024 + " KiB"
-                : String.format(Locale.ROOT, "%.1f MiB", bytes / (1024.0 * 1024));
     }
 
     /** The form in which it is kept, and sent among the replies. */

@@ -1,6 +1,7 @@
 package io.balsa.machine.quota;
 
 import io.balsa.machine.quota.Usage.Room;
+import io.balsa.model.ByteSize;
 import io.balsa.protocol.reply.Alarm;
 import io.balsa.protocol.reply.RefusedCommand;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ final class UsageReport {
         return new Alarm(
                 full ? Alarm.QUOTA_EXCEEDED : Alarm.QUOTA_WARNING,
                 full,
-                state + " takes " + percent + " % of its quota of " + RefusedCommand.size(limit)
+                state + " takes " + percent + " % of its quota of " + ByteSize.rounded(limit)
                         + (full ? ", so" : "; at 100 %") + " writes that make it grow are refused",
                 nextStep);
     }

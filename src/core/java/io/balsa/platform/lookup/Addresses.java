@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -100,11 +101,22 @@ public final class Addresses {
      * 127.0.0.2, which work too.
      */
     public static boolean isHere(InetAddress address) {
-        try (ServerSocket socket = new ServerSocket(0, 1, address)) {
-            return socket.isBound();
-        } catch (IOException notHere) {
-            return false;
+        return freePort(address, 0).isPresent();
+    }
+
+    /** Returns the port if this host can listen there now; for 0, any such port. */
+    public static OptionalInt freePort(InetAddress address, int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, address)) {
+            return OptionalInt.of(socket.getLocalPort());
+        } catch (IOException takenOrNotHere) {
+            return OptionalInt.empty();
         }
+    }
+
+    /** Returns any free port of the loopback address. */
+    public static int freeLoopbackPort() {
+        return freePort(InetAddress.getLoopbackAddress(), 0)
+                .orElseThrow(() -> new IllegalStateException("no port of the loopback address is free"));
     }
 
     /** Returns the local address of the route to another machine. Sends nothing. */

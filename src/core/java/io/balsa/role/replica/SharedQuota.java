@@ -2,6 +2,7 @@ package io.balsa.role.replica;
 
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.model.Allotment.Resource;
+import io.balsa.model.ByteSize;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.QuotaOffer.Room;
@@ -235,7 +236,7 @@ final class SharedQuota {
         return Optional.of(new Alarm(
                 Alarm.QUOTA_EXCEEDED,
                 true,
-                "the state takes " + RefusedCommand.size(used())
+                "the state takes " + ByteSize.rounded(used())
                         + (isWithheld
                                 ? ", and the rest of " + resource.setting() + " is kept for groups out of reach"
                                 : ", and a node of this group has no more of its " + resource.setting() + " for it")

@@ -8,14 +8,13 @@ import io.balsa.client.Connection;
 import io.balsa.client.Survey;
 import io.balsa.client.Timers;
 import io.balsa.model.Entries;
+import io.balsa.platform.lookup.Addresses;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply.LogPage;
 import io.balsa.protocol.reply.AdminReply.Status;
 import io.balsa.show.ClusterView;
 import io.balsa.threads.Waits;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** A cluster of real processes on free ports of this machine, with all their files in one folder, and a client. */
 @InternalApi
@@ -64,7 +64,10 @@ public final class LocalCluster implements AutoCloseable {
     public static LocalCluster start(NodeCommandLine nodeCommand, Path folder, int count, List<String> settings)
             throws IOException {
         SortedMap<String, NodeProcess> nodes = new TreeMap<>();
-        for (int port : freePorts(count)) {
+        for (int port : IntStream.generate(Addresses::freeLoopbackPort)
+                .distinct()
+                .limit(count)
+                .toArray()) {
             String id = "node-" + (nodes.size() + 1);
             nodes.put(id, new NodeProcess(nodeCommand, folder, id, "pekko://raft@127.0.0.1:" + port + "/user/raft"));
         }
@@ -192,20 +195,5 @@ public final class LocalCluster implements AutoCloseable {
                     folder.resolve(node.id() + ".conf"),
                     "include \"cluster.conf\"\nraft.node-id = \"" + node.id() + "\"\n");
         }
-    }
-
-    /** Returns free ports. Holds all of them at the same time, so that they differ. */
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 }

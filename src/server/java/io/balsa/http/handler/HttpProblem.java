@@ -6,11 +6,11 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
 import io.balsa.show.machine.MachineRefusal;
+import io.balsa.threads.Waits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -62,10 +62,7 @@ public final class HttpProblem extends RuntimeException {
 
     /** Turns an exception into the problem for the client. */
     public static HttpProblem of(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Waits.causeOf(failure);
         if (cause instanceof HttpProblem problem) {
             return problem;
         }

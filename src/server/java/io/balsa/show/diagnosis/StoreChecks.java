@@ -1,7 +1,7 @@
 package io.balsa.show.diagnosis;
 
+import io.balsa.model.ByteSize;
 import io.balsa.protocol.reply.AdminReply.Status;
-import io.balsa.protocol.reply.RefusedCommand;
 import io.balsa.protocol.reply.StoreStatus;
 import io.balsa.show.ClusterView;
 import io.balsa.show.diagnosis.Finding.Kind;
@@ -56,8 +56,8 @@ final class StoreChecks {
         return Finding.of(
                 Kind.COMPACTION_LAG,
                 node,
-                "its RocksDB has yet to rewrite " + RefusedCommand.size(store.compactionBytes()) + ", with tables of "
-                        + RefusedCommand.size(store.tableBytes()),
+                "its RocksDB has yet to rewrite " + ByteSize.rounded(store.compactionBytes()) + ", with tables of "
+                        + ByteSize.rounded(store.tableBytes()),
                 "write less, or give it a faster disk or more raft.store.memory, before writes slow down");
     }
 }
