@@ -4,9 +4,11 @@ import io.balsa.cli.offline.BackupTools;
 import io.balsa.cli.offline.LogTools;
 import io.balsa.cli.offline.Recover;
 import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Finds the options that a verb accepts and does not use. Released scripts may have them, so they get a warning. */
+/** Refuses the options that a verb inherits and does not use, so that no operator relies on one. */
 final class IgnoredOptions {
     private static final List<String> OF_A_CLUSTER =
             List.of("--endpoints", "--config", "--secret-file", "--cluster", "--group", "--timeout");
@@ -22,12 +24,17 @@ final class IgnoredOptions {
 
     private IgnoredOptions() {}
 
-    /** Returns a sentence for each such option of a line. */
-    static List<String> in(ParseResult parsed) {
+    static void refuse(ParseResult parsed) {
+        firstIn(parsed).ifPresent(why -> {
+            throw new ParameterException(UsageErrors.last(parsed).commandSpec().commandLine(), why + "; leave it out");
+        });
+    }
+
+    private static Optional<String> firstIn(ParseResult parsed) {
         ParseResult verb = UsageErrors.last(parsed);
         Object object = verb.commandSpec().userObject();
         if (object instanceof ElectVerb && verb.matchedPositionals().size() == 1 && verb.hasMatchedOption("--ttl")) {
-            return List.of("--ttl has no effect: without a program, elect only shows the leader");
+            return Optional.of("--ttl has no effect: without a program, elect only shows the leader");
         }
         boolean isOffline = OFFLINE.stream().anyMatch(type -> type.isInstance(object))
                 || (object instanceof BackupTools.Save && verb.hasMatchedOption("--data"));
@@ -35,7 +42,7 @@ final class IgnoredOptions {
         return OF_A_CLUSTER.stream()
                 .filter(option -> isOffline && has(parsed, option) && !(readsConfig && option.equals("--config")))
                 .map(option -> option + " has no effect: this verb reads files, and asks no cluster")
-                .toList();
+                .findFirst();
     }
 
     private static boolean has(ParseResult parsed, String option) {

@@ -183,7 +183,7 @@ final class Verbs {
         line.setExecutionStrategy(parsed -> {
             UsageErrors.refuseOptionsInCommand(parsed);
             UsageErrors.refuseValueThatAsksForHelp(parsed, !client.hasOwnInput());
-            IgnoredOptions.in(parsed).forEach(option -> client.output().remark("warning: " + option));
+            IgnoredOptions.refuse(parsed);
             if (parsed.asCommandLineList().stream().anyMatch(Verbs::worksOnFiles)) {
                 ClientLog.start();
             }

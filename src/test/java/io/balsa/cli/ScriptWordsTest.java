@@ -151,13 +151,13 @@ final class ScriptWordsTest {
     }
 
     @Test
-    void anOptionWithoutEffectIsNamed() {
+    void anOptionWithoutEffectIsRefused() {
         assertThat(client.run("--group", "g", "log", "dump", "--data", "none").err())
-                .startsWith("warning: --group has no effect");
+                .startsWith("error: --group has no effect");
         assertThat(client.run("backup", "save", "none/file", "--data", "none", "--timeout", "1s")
                         .err())
-                .startsWith("warning: --timeout has no effect");
-        assertThat(client.run("elect", "e", "--ttl", "5s").err()).startsWith("warning: --ttl has no effect");
+                .startsWith("error: --timeout has no effect");
+        assertThat(client.run("elect", "e", "--ttl", "5s").err()).startsWith("error: --ttl has no effect");
     }
 
     @Test
@@ -168,7 +168,7 @@ final class ScriptWordsTest {
         Result put = client.run("--endpoints", "", "--config", file.toString(), "put", "k", "v");
 
         assertThat(put.code()).as(put.err()).isZero();
-        assertThat(put.err()).containsOnlyOnce("warning: --endpoints is empty");
+        assertThat(put.err()).containsOnlyOnce("error: --endpoints is empty");
     }
 
     @Test
