@@ -50,7 +50,7 @@ data:
   count.conf: |
     raft.discovery.count = 3
     raft.discovery.allow-join = on
-  # Only pods of release 1.0.0 read this. The settings of the nodes are the annotation balsa/settings of the pods.
+  # Only the checks of an upgrade read this. The nodes have their settings in the annotation balsa/settings of the pods.
   cluster.conf: |
     raft.discovery.count = 3
     raft.discovery.allow-join = on

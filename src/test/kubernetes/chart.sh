@@ -148,12 +148,8 @@ ready_pod() {
     seeing "$work/running" <(ready_pod balsa-3 balsa:9.0.0 'automountServiceAccountToken: true')
     render >/dev/null
     refused rbac=false 'member remove balsa-3 balsa-4.'
-    seeing "$work/running" <(ready_pod balsa-3 balsa:1.0.0 'automountServiceAccountToken: true')
+    seeing "$work/running" <(ready_pod balsa-3 balsa:9.0.0 'automountServiceAccountToken: false')
     refused replicas=3 'member remove balsa-3 balsa-4.'
-    seeing "$work/running" <(ready_pod balsa-3 balsa:9.0.0 'volumes: [{configMap: {name: balsa}}]')
-    refused replicas=3 'member remove balsa-3 balsa-4.'
-    render --set replicas=5 --set-file "config=$work/own.conf" --show-only templates/config.yaml >"$work/all"
-    lacks 'priority = 7'
     chart=conf/deploy/chart running --set clusterId=shop-2,tlsSecret=certs
     seeing "$work/running"
     render --set clusterId=shop-2,tlsSecret=certs >/dev/null

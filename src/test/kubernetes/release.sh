@@ -36,14 +36,12 @@ with_values() {
 render() { with_values template "$@"; }
 
 # Helm 4 would not change what kubectl scale has set.
-# As Argo CD does, kubectl applies more than once, and prunes. The released chart lacks the label for that.
+# As Argo CD does, kubectl applies more than once, and prunes.
 apply() {
     if [ "$tool" = helm ]; then
         with_values upgrade --install --force-conflicts
-    elif [ -e "$chart/templates/rbac.yaml" ]; then
-        for _ in 1 2; do render | k apply --prune --selector balsa/release=balsa -f - 2> >(grep -v 'no longer prune\|Endpoints is deprecated' >&2); done
     else
-        render | k apply -f -
+        for _ in 1 2; do render | k apply --prune --selector balsa/release=balsa -f - 2> >(grep -v 'no longer prune\|Endpoints is deprecated' >&2); done
     fi >/dev/null
 }
 

@@ -6,12 +6,12 @@
 # Without STEP these run, and the first failure ends the run:
 #   install upgrade bad-setting bad-image rollback no-majority lost-volume scale shrink certificates delete-all restore
 #   remove manifest protect single cert-manager shards
-# The first two begin with release 1.0.0. The step "start" installs the present chart at once instead. After either,
+# The first two begin with release 1.3.0. The step "start" installs the present chart at once instead. After either,
 # each step up to remove can run by itself. The last five have a namespace and a small cluster each.
 #
 #   TOOLS           helm, or kubectl for "helm template | kubectl apply"; the steps run with each (helm kubectl)
 #   IMAGE           the image under test (that of the chart's values)
-#   RELEASED_IMAGE  the image of release 1.0.0, with which install begins (balsa:released)
+#   RELEASED_IMAGE  the image of release 1.3.0, with which install begins (balsa:released)
 #   STATE_MB        the size of the state (1000)
 #   MAX_PAUSE_MS    the longest time between two acknowledged writes while a majority can run (5000)
 #   VALUES          a file with more values for the chart, such as storage or pod
@@ -24,7 +24,7 @@ cd "$(dirname "$0")/../../.."
 
 default_image=$(sed -n 's/^image: //p' conf/deploy/chart/values.yaml)
 image=${IMAGE:-$default_image} released=${RELEASED_IMAGE:-balsa:released} state_mb=${STATE_MB:-1000}
-max_pause=${MAX_PAUSE_MS:-5000} chart=conf/deploy/chart limit=1800 old_release=819ab8e
+max_pause=${MAX_PAUSE_MS:-5000} chart=conf/deploy/chart limit=1800 old_release=d7d296a
 steps='install upgrade bad-setting bad-image rollback no-majority lost-volume scale shrink certificates delete-all restore
     remove manifest protect single cert-manager shards'
 
@@ -70,17 +70,9 @@ step_install() {
     begin_service
 }
 
-# Chart and image at once. At first the rollout stops at a mistake, and a pod of release 1.0.0 restarts.
-# Only helm can keep new settings from such a pod.
+# Chart and image at once. At first the rollout stops at a mistake, and a pod of the last release restarts.
 step_upgrade() {
-    if [ "$tool" = helm ]; then
-        ! change replicas=1 2>"$work/refusal" || fail "helm has stopped voters of release 1.0.0"
-        grep -q 'member remove balsa-1 balsa-2\.' "$work/refusal" || fail "no next step in: $(cat "$work/refusal")"
-        forget_change
-        change config=raft.misspelt=1
-    else
-        change javaOptions=-Xmx1k # release 1.0.0 ignores an unknown option
-    fi
+    change config=raft.misspelt=1
     await "balsa-2 fails" has_failed balsa-2
     restart_node balsa-0
     check_after_outage
@@ -270,11 +262,11 @@ step_remove() { end_namespace; }
 keep() { in_pod balsa-0 --timeout 120s put kept yes >/dev/null; }
 has_kept() { [ "$(in_pod balsa-2 -o text --timeout 120s get kept)" = yes ] || fail "the key is lost"; }
 
-# From the manifest of release 1.0.0, which has no TLS, to the present one, and on to the chart.
+# From the manifest of release 1.3.0, which has no TLS, to the present one, and on to the chart.
 step_manifest() {
     local ns=$ns-manifest work=$work-manifest ask='in_pod balsa-0' secret
     begin_namespace </dev/null
-    git show $old_release:conf/deploy/statefulset.yml | sed "s|balsa:1.0.0|$released|" | k apply -f - >/dev/null
+    git show $old_release:conf/deploy/statefulset.yml | sed "s|balsa:1.3.0|$released|" | k apply -f - >/dev/null
     settle 3
     keep
     sed "s|$default_image|$image|" conf/deploy/statefulset.yml >"$work/manifest"

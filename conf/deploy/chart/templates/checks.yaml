@@ -35,7 +35,7 @@
 {{- fail "restore is only for helm template; see kubernetes.md" }}
 {{- end }}
 
-{{- /* Pods of 1.0.0, and pods without rbac, do not leave the cluster by themselves. One that is ready is a member. */}}
+{{- /* Pods without rbac do not leave the cluster by themselves. One that is ready is a member. */}}
 {{- $surplus := list }}
 {{- $isUnguarded := false }}
 {{- $present := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" $namespace $name) }}
@@ -44,8 +44,7 @@
 {{- $pod := lookup "v1" "Pod" $namespace (last $surplus) }}
 {{- range dig "status" "conditions" list $pod }}
 {{- if and (eq .type "Ready") (eq .status "True") }}
-{{- $isOld := regexMatch `:(0\.|1\.0\.)` (first $pod.spec.containers).image }}
-{{- $isUnguarded = or $isUnguarded $isOld (not $pod.spec.automountServiceAccountToken) (not (include "balsa.rbac" $)) }}
+{{- $isUnguarded = or $isUnguarded (not $pod.spec.automountServiceAccountToken) (not (include "balsa.rbac" $)) }}
 {{- end }}
 {{- end }}
 {{- end }}
