@@ -100,9 +100,6 @@ public final class TokenFile {
         } catch (NoSuchFileException absent) {
             throw new UnusableFileException(
                     KEY, file, "is not there; write it with lines of the form ROLE NAME TOKEN, see security.md");
-        } catch (TextFile.NotUtf8 other) {
-            throw new UnusableFileException(
-                    KEY, file, "is no text in UTF-8, from line " + other.line() + " on; save it in that encoding");
         } catch (IOException unreadable) {
             throw UnusableFileException.unreadable(KEY, file, unreadable);
         }

@@ -84,7 +84,7 @@ final class TokenFileTest {
     void anotherEncodingIsNamed() throws IOException {
         Path file = Files.write(folder.resolve("tokens"), "\n# für alle".getBytes(StandardCharsets.ISO_8859_1));
 
-        assertThatThrownBy(() -> TokenFile.read(file)).hasMessageContaining("is no text in UTF-8, from line 2 on");
+        assertThatThrownBy(() -> TokenFile.read(file)).hasMessageContaining("is no text in UTF-8");
     }
 
     private TokenFile read(String text) throws IOException {

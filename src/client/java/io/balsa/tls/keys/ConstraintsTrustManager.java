@@ -2,13 +2,11 @@ package io.balsa.tls.keys;
 
 import static java.util.stream.Collectors.joining;
 
-import java.net.Socket;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -16,10 +14,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * 4.2.1.10). A URI without a host, such as {@code urn:balsa:node:n1}, meets no constraint on URIs, and Java throws a
  * {@link NullPointerException} when it compares the two.
  */
-final class ConstraintsTrustManager extends X509ExtendedTrustManager {
+final class ConstraintsTrustManager extends ForwardingTrustManager {
     private static final String NAME_CONSTRAINTS = "2.5.29.30";
-
-    private final X509ExtendedTrustManager delegate;
 
     /** A certificate does not meet the name constraints of an authority in its chain. */
     static final class UnmetConstraints extends CertificateException {
@@ -28,15 +24,13 @@ final class ConstraintsTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private interface Validation {
-        void run() throws CertificateException;
-    }
-
     ConstraintsTrustManager(X509ExtendedTrustManager delegate) {
-        this.delegate = delegate;
+        super(delegate);
     }
 
-    private static void explain(X509Certificate[] chain, Validation validation) throws CertificateException {
+    @Override
+    protected void check(Peer peer, Validation validation) throws CertificateException {
+        X509Certificate[] chain = peer.chain();
         try {
             validation.run();
         } catch (CertificateException refusal) {
@@ -70,44 +64,5 @@ final class ConstraintsTrustManager extends X509ExtendedTrustManager {
                 .filter(link -> link.getExtensionValue(NAME_CONSTRAINTS) != null)
                 .map(CertificateEnd::subjectOf)
                 .collect(joining(" or "));
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String exchange, SSLEngine engine)
-            throws CertificateException {
-        explain(chain, () -> delegate.checkClientTrusted(chain, exchange, engine));
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String exchange, Socket socket)
-            throws CertificateException {
-        explain(chain, () -> delegate.checkClientTrusted(chain, exchange, socket));
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String exchange) throws CertificateException {
-        explain(chain, () -> delegate.checkClientTrusted(chain, exchange));
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String exchange, SSLEngine engine)
-            throws CertificateException {
-        explain(chain, () -> delegate.checkServerTrusted(chain, exchange, engine));
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String exchange, Socket socket)
-            throws CertificateException {
-        explain(chain, () -> delegate.checkServerTrusted(chain, exchange, socket));
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String exchange) throws CertificateException {
-        explain(chain, () -> delegate.checkServerTrusted(chain, exchange));
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-        return delegate.getAcceptedIssuers();
     }
 }

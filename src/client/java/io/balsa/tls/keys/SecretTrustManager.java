@@ -1,10 +1,7 @@
 package io.balsa.tls.keys;
 
 import io.balsa.InternalApi;
-import java.net.Socket;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -13,7 +10,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * without the connection.
  */
 @InternalApi
-public final class SecretTrustManager extends X509ExtendedTrustManager {
+public final class SecretTrustManager extends ForwardingTrustManager {
     private final X509ExtendedTrustManager authorities;
 
     /** The other side has not signed its certificate with a secret of this process. */
@@ -24,58 +21,21 @@ public final class SecretTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private interface Validation {
-        void run() throws CertificateException;
-    }
-
     SecretTrustManager(X509ExtendedTrustManager authorities) {
+        super(authorities);
         this.authorities = authorities;
     }
 
-    private static void explain(Validation validation) throws OtherSecret {
+    @Override
+    protected void check(Peer peer, Validation withHostName) throws OtherSecret {
         try {
-            validation.run();
+            if (peer.isServer()) {
+                authorities.checkServerTrusted(peer.chain(), peer.exchange());
+            } else {
+                authorities.checkClientTrusted(peer.chain(), peer.exchange());
+            }
         } catch (CertificateException untrusted) {
             throw new OtherSecret();
         }
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String exchange) throws CertificateException {
-        explain(() -> authorities.checkClientTrusted(chain, exchange));
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String exchange, SSLEngine engine)
-            throws CertificateException {
-        checkClientTrusted(chain, exchange);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String exchange, Socket socket)
-            throws CertificateException {
-        checkClientTrusted(chain, exchange);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String exchange) throws CertificateException {
-        explain(() -> authorities.checkServerTrusted(chain, exchange));
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String exchange, SSLEngine engine)
-            throws CertificateException {
-        checkServerTrusted(chain, exchange);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String exchange, Socket socket)
-            throws CertificateException {
-        checkServerTrusted(chain, exchange);
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
     }
 }
