@@ -123,7 +123,7 @@ final class ConfigFiles {
             String what = Files.exists(file) ? "not a file that can be read" : "no such file";
             throw new BadConfigException(List.of(new Problem(file.toString(), 0, what)));
         }
-        Includes includes = Includes.of(file);
+        Includes includes = new Includes();
         try {
             // The library finds included files in the same folder only when the path of the file has a folder.
             Config parsed = ConfigFactory.parseFile(
@@ -134,7 +134,7 @@ final class ConfigFiles {
                             .appendIncluder(includes));
             if (!includes.missing().isEmpty()) {
                 throw new BadConfigException(includes.missing().stream()
-                        .map(include -> new Problem(file.toString(), include.line(), include.text()))
+                        .map(include -> new Problem(file.toString(), 0, include))
                         .toList());
             }
             return requireUtf8(parsed);

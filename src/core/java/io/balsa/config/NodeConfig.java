@@ -193,8 +193,8 @@ public record NodeConfig(
     }
 
     /**
-     * Checks {@code raft.peers} more strictly than {@link #load}: every address must be usable, and no member may
-     * appear twice. Existing clusters may violate this, because earlier versions did not check it, but new ones must
+     * Checks {@code raft.peers} more strictly than {@link #load}: every address must be usable, and belong to one
+     * member. Existing clusters may violate this, because earlier versions did not check it, but new ones must
      * not.
      *
      * @throws BadConfigException naming every invalid member

@@ -4,7 +4,6 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.balsa.config.file.RepeatedKeys;
 import io.balsa.model.NodeId;
 import io.balsa.model.PeerAddress;
 import java.util.HashMap;
@@ -62,17 +61,13 @@ final class PeerReader {
 
     /**
      * Checks members more strictly than {@link #read}, which accepts the peers of existing clusters: every address must
-     * be usable, and no member may appear twice.
+     * be usable, and belong to one member.
      */
     void checkStrictly() {
         PeerList list = new PeerList();
-        RepeatedKeys repeated = new RepeatedKeys();
         new TreeMap<>(configReader.config().getObject(KEY)).forEach((name, value) -> {
             String key = key(name);
             list.add(name, text(value)).ifPresent(why -> configReader.reject(key, why));
-            repeated.find(value.origin(), key)
-                    .ifPresent(line -> configReader.reject(
-                            key, "is the second address of " + name + ", which has another in line " + line));
         });
     }
 

@@ -210,21 +210,12 @@ final class BadConfigTest {
                         + " NODE-3 only in upper and lower case");
     }
 
-    /** HOCON silently uses the last value, and the cluster would lack a member. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "raft.peers { a = \"A\"\n b = \"B\"\n # b = x\n b = \"C\" }",
-                "raft { peers { a = \"A\", b = \"B\", b = \"C\" } }",
-                "raft.peers { a = \"A\", \"b\" : \"B\", b = \"C\", c = \"D\" }",
-                "raft.peers.a = \"A\"\nraft.peers.b = \"B\"\nraft.peers.b = \"C\"",
-            })
-    void aMemberThatIsNamedTwice(String peers) throws IOException {
-        String text = peers.replaceAll("\"([A-D])\"", "\"pekko://raft@$1:1/user/raft\"");
+    /** HOCON takes the last address of a name, so the mistake shows at the node whose name is missing. */
+    @Test
+    void aMemberThatIsNamedTwiceInPlaceOfAnother() throws IOException {
+        String peers = "raft.peers { a = \"A:1\", b = \"B:1\", b = \"C:1\" }";
 
-        assertThat(judged(node("raft { cluster-id = c, node-id = a, data-dir = \"" + folder + "\" }\n" + text)))
-                .contains("raft.peers.b = \"pekko://raft@C:1/user/raft\" is the second address of b, which has another")
-                .endsWith(" in line " + (text.startsWith("raft {") || text.contains(":1/user/raft\", \"b") ? 2 : 3));
+        assertThat(complaints("raft { cluster-id = c, node-id = c }\n" + peers)).contains("raft.node-id", "raft.peers");
     }
 
     @Test
@@ -371,7 +362,7 @@ final class BadConfigTest {
             })
     void anIncludeThatLeadsNowhere(String include) throws IOException {
         assertThat(complaints("# one\n" + include + "\nraft.node-id = node-1"))
-                .startsWith("node.conf:2 include \"")
+                .startsWith("node.conf include \"")
                 .contains("clutser")
                 .endsWith("no such file");
     }

@@ -62,7 +62,7 @@ final class FileTextTest {
     @Test
     void anIncludeThatLeadsNowhereInAFileOfAnotherEncoding() {
         assertThatThrownBy(() -> load(SOUND + "include \"nowhere.conf\"", StandardCharsets.ISO_8859_1))
-                .hasMessageContaining("node.conf:3 include \"nowhere.conf\": no such file");
+                .hasMessageContaining("node.conf include \"nowhere.conf\": no such file");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.balsa.config.file;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -14,10 +12,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import io.balsa.InternalApi;
 import java.io.File;
-import java.io.IOException;
 import java.net.URL;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,31 +26,22 @@ import java.util.function.Supplier;
 public final class Includes implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderClasspath, ConfigIncluderURL {
     private static final String MISSING = "no such file";
 
-    private final Path file;
     private final ConfigIncluder standard;
-    private final List<Missing> missing;
+    private final List<String> missing;
 
-    /**
-     * An included file that is missing or unreadable.
-     *
-     * @param line the line of the include; 0 when it is in an included file
-     */
-    public record Missing(int line, String text) {}
-
-    private Includes(Path file, ConfigIncluder standard, List<Missing> missing) {
-        this.file = file;
+    private Includes(ConfigIncluder standard, List<String> missing) {
         this.standard = standard;
         this.missing = missing;
     }
 
-    public static Includes of(Path file) {
-        return new Includes(file, null, new ArrayList<>());
+    public Includes() {
+        this(null, new ArrayList<>());
     }
 
     /** The library passes its own includer to this method before it parses. */
     @Override
     public ConfigIncluder withFallback(ConfigIncluder fallback) {
-        return new Includes(file, fallback, missing);
+        return new Includes(fallback, missing);
     }
 
     @Override
@@ -99,7 +85,7 @@ public final class Includes implements ConfigIncluder, ConfigIncluderFile, Confi
     }
 
     /** Returns the includes that have failed so far. */
-    public List<Missing> missing() {
+    public List<String> missing() {
         return List.copyOf(missing);
     }
 
@@ -112,19 +98,6 @@ public final class Includes implements ConfigIncluder, ConfigIncluderFile, Confi
     }
 
     private void note(String what, String why) {
-        missing.add(new Missing(line(what), "include \"" + what + "\": " + why));
-    }
-
-    /** Returns the line of an include, which the library does not tell; 0 when it is in an included file. */
-    private int line(String what) {
-        try {
-            List<Boolean> named = new String(Files.readAllBytes(file), UTF_8)
-                    .lines()
-                    .map(line -> line.contains("include") && line.contains(what))
-                    .toList();
-            return 1 + named.indexOf(true);
-        } catch (IOException gone) {
-            return 0;
-        }
+        missing.add("include \"" + what + "\": " + why);
     }
 }
