@@ -78,8 +78,7 @@ public interface BalsaClient extends ConnectionSource {
 
     /**
      * Returns the client of a named state machine. Its commands and queries are refused when the nodes have no state
-     * machine of this name, or some of them are too old to support named state machines. The first request of a
-     * connection checks that, and may take twice the timeout.
+     * machine of this name.
      *
      * @param name the name under which it was added to {@link io.balsa.machine.NamedMachines}
      */

@@ -3,11 +3,7 @@ package io.balsa.client;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.AdminQuestion;
-import io.balsa.protocol.AdminQuestion.Plain;
-import io.balsa.protocol.Members;
 import io.balsa.protocol.reply.AdminReply;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -22,45 +18,6 @@ record ConnectionNodeAdmin(Connection connection, Optional<String> shard) implem
     @Override
     public NodeAdmin ofShard(String group) {
         return new ConnectionNodeAdmin(connection, Optional.of(group));
-    }
-
-    @Override
-    public CompletionStage<AdminReply.Status> status(String address) {
-        return ask(address, Plain.STATUS, AdminReply.Status.class);
-    }
-
-    @Override
-    public CompletionStage<AdminReply.Condition> condition(String address) {
-        return ask(address, Plain.CONDITION, AdminReply.Condition.class);
-    }
-
-    @Override
-    public CompletionStage<AdminReply.LogPage> log(String address, long from, long to) {
-        return ask(address, new AdminQuestion.Log(from, to), AdminReply.LogPage.class);
-    }
-
-    @Override
-    public CompletionStage<AdminReply.Transferred> transfer(String address, Optional<String> to) {
-        return ask(address, new AdminQuestion.Transfer(to), AdminReply.Transferred.class);
-    }
-
-    @Override
-    public CompletionStage<AdminReply.SnapshotTaken> snapshot(String address) {
-        return ask(address, Plain.TAKE_SNAPSHOT, AdminReply.SnapshotTaken.class);
-    }
-
-    @Override
-    public CompletionStage<AdminReply.Snapshots> snapshots(String address) {
-        return ask(address, Plain.SNAPSHOTS, AdminReply.Snapshots.class);
-    }
-
-    @Override
-    public CompletionStage<AdminReply.MembersChanged> changeMembers(String address, Members members) {
-        Map<String, String> add = new LinkedHashMap<>(members.add());
-        add.replaceAll((id, added) -> PeerAddress.expand(added));
-        Members change = new Members(
-                add, members.promote(), members.demote(), members.remove(), members.renew(), members.withoutQuorum());
-        return ask(address, new AdminQuestion.ChangeMembers(change), AdminReply.MembersChanged.class);
     }
 
     @Override

@@ -80,8 +80,7 @@ public final class KeptSession implements AutoCloseable {
      *
      * @param timeToLive how long the session lives without an answer, at least one second and at most
      *     {@code raft.session.expire-after} of the cluster
-     * @return fails as the requests of a {@link Connection} do; with a {@link RefusedException} while a node of the
-     *     cluster is too old
+     * @return fails as the requests of a {@link Connection} do
      */
     public static CompletionStage<KeptSession> open(ConnectionSource cluster, Duration timeToLive) {
         return open(cluster, timeToLive, timeToLive);
@@ -113,8 +112,7 @@ public final class KeptSession implements AutoCloseable {
 
     /** Returns how long the session lives without a command. */
     private static Duration granted(Duration wanted, SessionOpened opened) {
-        Duration granted =
-                Duration.ofMillis(opened.expireAfterMillis().orElseThrow(RefusedException::withoutNamedMachines));
+        Duration granted = Duration.ofMillis(opened.expireAfterMillis().orElseThrow());
         if (granted.plusMillis(1).compareTo(wanted) <= 0) {
             LOG.warn(
                     "the cluster has shortened a session's time to live from {} to {}: ask for less, or raise"

@@ -90,7 +90,7 @@ record RefusedChange(GroupAnswers before, Members wanted) {
                 before.command("member list shows whether it was; repeating it is safe"));
     }
 
-    /** A node of an earlier release may have passed a removal on twice, so that its first copy has succeeded. */
+    /** A member that has gone since the survey may have been removed by an earlier attempt of the caller. */
     private AdminFailure unknownMembers() {
         List<String> names = Stream.of(wanted.promote(), wanted.demote(), wanted.remove(), wanted.renew())
                 .flatMap(List::stream)

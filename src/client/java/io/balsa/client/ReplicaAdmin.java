@@ -198,11 +198,7 @@ public final class ReplicaAdmin {
                 if (answer.refusal().isEmpty()) {
                     return CompletableFuture.completedFuture(new Accepted(node.term(), answer.index()));
                 }
-                CompletionStage<Accepted> next =
-                        again.apply(timers.hasPassed(end) && timers.hasPassed(ready), passingReason(node, answer));
-                // The refusal is not certain: a node of an earlier release may have passed the request on twice, and
-                // the leader may have accepted the other copy.
-                return answer.refusal().get() == Begun.Refusal.NOT_LEADER ? unknownIfUnavailable(next) : next;
+                return again.apply(timers.hasPassed(end) && timers.hasPassed(ready), passingReason(node, answer));
             });
         });
     }
@@ -241,13 +237,6 @@ public final class ReplicaAdmin {
 
     private static Optional<Status> status(Collection<Status> answers, String id) {
         return answers.stream().filter(status -> status.node().equals(id)).findFirst();
-    }
-
-    /**
-     * Turns an unavailable repetition into an unknown outcome, because a node may have accepted the earlier attempt.
-     */
-    private static <T> CompletionStage<T> unknownIfUnavailable(CompletionStage<T> next) {
-        return unknownIf(next, UnavailableException.class::isInstance);
     }
 
     /**

@@ -125,18 +125,13 @@ public record ShardVisitor(GroupAccess main, GroupAnswers answers) {
                 ? CompletableFuture.failedFuture(new UnavailableException("none of its nodes is a member"))
                 : Survey.take(nodes::status, addresses.values(), TIMEOUTS, main.timers());
         return new Shard(
-                replicasOf(set, status),
-                set,
-                status,
-                addresses,
-                new GroupAccess(nodes, survey, main.timeout(), main.timers()));
+                replicasOf(set), set, status, addresses, new GroupAccess(nodes, survey, main.timeout(), main.timers()));
     }
 
-    /** Only a development cluster has fewer nodes than replicas without an alarm. Nodes before 1.2.0 name no voters. */
-    private int replicasOf(ShardSet set, ShardStatus status) {
+    /** Only a development cluster has fewer nodes than replicas without an alarm. */
+    private int replicasOf(ShardSet set) {
         Status newest = answers.newest();
-        boolean hasNoAlarm = status.voters().isPresent()
-                && newest.alarms().stream().map(Alarm::name).noneMatch(Alarm.SHARD_PLACEMENT::equals);
+        boolean hasNoAlarm = newest.alarms().stream().map(Alarm::name).noneMatch(Alarm.SHARD_PLACEMENT::equals);
         return hasNoAlarm ? Math.min(set.replicas(), newest.peers().size()) : set.replicas();
     }
 }

@@ -94,9 +94,10 @@ public record Verification(
     /** Returns the machines that have given no digest by their names, each with the ids of those members. */
     public SortedMap<String, List<String>> leftOut() {
         SortedMap<String, List<String>> machines = new TreeMap<>();
-        digests.forEach((id, own) -> own.missingAmong(digests.values())
-                .forEach(name ->
-                        machines.computeIfAbsent(name, any -> new ArrayList<>()).add(id)));
+        digests.forEach((id, own) -> own.leftOut()
+                .orElse(List.of())
+                .forEach(machine -> machines.computeIfAbsent(machine.name(), any -> new ArrayList<>())
+                        .add(id)));
         return machines;
     }
 

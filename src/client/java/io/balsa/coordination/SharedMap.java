@@ -158,7 +158,6 @@ public final class SharedMap {
      * value that this method stores: it does not remove that value on close, and restores the old one after a session
      * loss.
      *
-     * @throws io.balsa.client.RefusedException while a node of the cluster is older than version 1.1
      */
     public boolean replaceKeepingExpiry(String key, String expected, String value) {
         return keepingExpiry(key, Optional.of(expected), value).await();

@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.InternalApi;
-import io.balsa.client.delivery.Outcome;
 import io.balsa.protocol.AdminQuestion;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
@@ -49,18 +48,10 @@ public final class BackupDownload {
      * Prepares a download, and sends nothing yet.
      *
      * @param withDeletedData whether the leader sends the snapshot and the log that it has, instead of a new snapshot
-     * @throws RefusedException when the leader's version cannot send a backup
      * @throws UnavailableException when the leader's replica is suspended
      */
     public BackupDownload(
             NodeAdmin nodes, AdminReply.Status leader, String address, Timers timers, boolean withDeletedData) {
-        if (leader.replica().isEmpty()) {
-            throw new RefusedException(
-                    Outcome.Refusal.UNSUPPORTED,
-                    "the leader " + leader.node()
-                            + " is too old to send a backup: upgrade it, or stop a follower and use"
-                            + " client.sh backup save FILE --data DIR --with-deleted-data");
-        }
         requireSound(leader);
         this.nodes = nodes;
         this.address = address;

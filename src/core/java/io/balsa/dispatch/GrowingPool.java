@@ -1,5 +1,6 @@
 package io.balsa.dispatch;
 
+import io.balsa.InternalApi;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -9,9 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A pool for many actors that seldom block. It has few threads, so that a burst of tasks leaves the processor to the
  * other pools too. While no waiting task can begin it adds threads, so an actor that blocks delays the others only for
- * a moment. An actor that {@linkplain BlockingCall#announce announces} it delays no other.
+ * a moment. An actor that {@linkplain #beforeBlocking announces} it delays no other.
  */
-final class GrowingPool extends SharingPool {
+@InternalApi
+public final class GrowingPool extends SharingPool {
 
     /** The pool of the current thread, until its task announces that it blocks. */
     private static final ThreadLocal<GrowingPool> UNANNOUNCED = new ThreadLocal<>();
@@ -33,8 +35,8 @@ final class GrowingPool extends SharingPool {
         this.replacesBlocked = sharing == Sharing.KEEPS_TASKS;
     }
 
-    /** See {@link BlockingCall#announce}. */
-    static void beforeBlocking() {
+    /** Lets another thread of the pool take the place of this one, which is about to wait for a disk. */
+    public static void beforeBlocking() {
         GrowingPool pool = UNANNOUNCED.get();
         if (pool != null) {
             UNANNOUNCED.set(null);

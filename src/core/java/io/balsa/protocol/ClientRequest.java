@@ -52,26 +52,6 @@ public sealed interface ClientRequest extends RaftMessage {
             Optional<Long> timeoutMillis,
             Optional<Boolean> inOrder)
             implements ClientRequest {
-        public Submit(
-                Target target,
-                long request,
-                Client client,
-                long session,
-                long firstSequence,
-                long firstUnacknowledged,
-                byte[][] commands) {
-            this(
-                    target,
-                    request,
-                    client,
-                    session,
-                    firstSequence,
-                    firstUnacknowledged,
-                    commands,
-                    Optional.empty(),
-                    Optional.empty());
-        }
-
         public Submit {
             requireNoNulls(commands);
         }
@@ -85,12 +65,7 @@ public sealed interface ClientRequest extends RaftMessage {
      */
     record OpenSession(
             Target target, long request, Client client, Optional<Long> expireAfterMillis, Optional<Long> timeoutMillis)
-            implements ClientRequest {
-
-        public OpenSession(Target target, long request, Client client) {
-            this(target, request, client, Optional.empty(), Optional.empty());
-        }
-    }
+            implements ClientRequest {}
 
     /** Ends a session; answered by {@link ClientReply.SessionClosed}. */
     record CloseSession(Target target, long request, Client client, long session) implements ClientRequest {}
@@ -122,25 +97,6 @@ public sealed interface ClientRequest extends RaftMessage {
 
         /** The longest time that a server waits before it answers. */
         public static final Duration LONGEST_WAIT = Request.Query.LONGEST_WAIT;
-
-        public Query(
-                Target target,
-                long request,
-                Client client,
-                Consistency consistency,
-                long maxAgeMillis,
-                byte[][] queries) {
-            this(
-                    target,
-                    request,
-                    client,
-                    consistency,
-                    maxAgeMillis,
-                    queries,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.of(true));
-        }
 
         public Query {
             requireNoNulls(queries);

@@ -109,38 +109,6 @@ public record Hello(
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> wallMillis,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuotaOffer> quotaOffer,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> wantedEntry) {
-        /** The replica of a node that declares no shards. */
-        public Replica(
-                long quotaBytes,
-                Digests digests,
-                boolean suspended,
-                long appliedIndex,
-                long poisonIndex,
-                long refillAfter,
-                List<Long> skipped,
-                List<MachineVersion> versions,
-                DiskQuota diskQuota,
-                Optional<List<String>> machines) {
-            this(
-                    quotaBytes,
-                    digests,
-                    suspended,
-                    appliedIndex,
-                    poisonIndex,
-                    refillAfter,
-                    skipped,
-                    versions,
-                    diskQuota,
-                    machines,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
-        }
 
         /** The same without the figures that change with every entry, or with time. */
         public Replica withoutFigures() {
@@ -192,18 +160,6 @@ public record Hello(
             List<ShardReport> led,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<SetMachine>> machines,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Edition.Changes> changes) {
-
-        /** A declaration with all reports. */
-        public DeclaredShards(
-                List<ShardSet> sets,
-                String zone,
-                List<String> stored,
-                long quotaBytes,
-                long diskQuotaBytes,
-                List<ShardReport> led,
-                Optional<List<SetMachine>> machines) {
-            this(sets, zone, stored, quotaBytes, diskQuotaBytes, led, machines, Optional.empty());
-        }
 
         public DeclaredShards {
             sets = List.copyOf(sets);

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 final class Declarations {
 
     private static final Hello.DeclaredShards NOTHING =
-            new Hello.DeclaredShards(List.of(), "", List.of(), 0, 0, List.of(), Optional.empty());
+            new Hello.DeclaredShards(List.of(), "", List.of(), 0, 0, List.of(), Optional.empty(), Optional.empty());
 
     private final Node node;
     private final PeerReplicas others;

@@ -136,7 +136,8 @@ public final class LocalShards {
                 List.of(),
                 Optional.of(declared.sets().stream()
                         .map(set -> declared.machines().get(set).described())
-                        .toList()));
+                        .toList()),
+                Optional.empty());
     }
 
     /** Notes a folder whose server may have to wait for its start. */

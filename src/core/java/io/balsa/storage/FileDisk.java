@@ -1,7 +1,7 @@
 package io.balsa.storage;
 
 import io.balsa.InternalApi;
-import io.balsa.dispatch.BlockingCall;
+import io.balsa.dispatch.GrowingPool;
 import io.balsa.model.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -172,7 +172,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void forceDir(String dir) throws IOException {
-        BlockingCall.announce();
+        GrowingPool.beforeBlocking();
         names.sync(folder.resolve(dir));
     }
 
@@ -406,7 +406,7 @@ public final class FileDisk implements Disk {
 
         @Override
         public void force() throws IOException {
-            BlockingCall.announce();
+            GrowingPool.beforeBlocking();
             try {
                 channel.force(false);
             } catch (IOException e) {

@@ -5,7 +5,6 @@ import io.balsa.client.Connection;
 import io.balsa.client.LogGapException;
 import io.balsa.client.LogSubscription;
 import io.balsa.client.RefusedException;
-import io.balsa.client.UnavailableException;
 import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Payload;
@@ -86,7 +85,8 @@ final class GroupCommands {
     }
 
     private synchronized List<Entry> onAnswer(Applied reply) {
-        AppliedCommands answer = AppliedCommands.decode(reply.reply()).orElseThrow(this::tooOld);
+        AppliedCommands answer = AppliedCommands.decode(reply.reply())
+                .orElseThrow(() -> refused("the leader does not serve subscribers: upgrade all nodes"));
         requireMachine(answer);
         long newest =
                 unchecked.isEmpty() ? reached.position() : unchecked.getLast().index();
@@ -99,16 +99,6 @@ final class GroupCommands {
         }
         applied = Optional.of(answer);
         return List.of();
-    }
-
-    /** If an earlier leader has answered, the cluster is being upgraded, and the subscription waits for that. */
-    private RuntimeException tooOld() {
-        String reason = "the leader is too old to serve a subscriber: upgrade all nodes to 1.3.0";
-        if (applied.isEmpty()) {
-            return refused(reason);
-        }
-        connection.runtime().reportOutage(reason);
-        return new UnavailableException(reason);
     }
 
     private void requireMachine(AppliedCommands answer) {

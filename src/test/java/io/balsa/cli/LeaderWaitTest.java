@@ -60,12 +60,13 @@ final class LeaderWaitTest {
         assertThat(cluster.changes()).hasSize(3);
     }
 
-    /** The leader of this cluster answers as the first release does, which sends no backup. */
     @Test
     void aBackupTurnsToTheElectedLeader() {
         cluster.electAfter(3);
 
-        assertThat(run("--timeout=1m backup save -").err()).startsWith("error: the leader n1 is too old");
+        run("--timeout=1m backup save -");
+
+        assertThat(cluster.scripted().asked()).first().asString().endsWith("GetBackup");
     }
 
     @ParameterizedTest

@@ -168,7 +168,7 @@ final class ScriptWordsTest {
         Result put = client.run("--endpoints", "", "--config", file.toString(), "put", "k", "v");
 
         assertThat(put.code()).as(put.err()).isZero();
-        assertThat(put.err()).containsOnlyOnce("error: --endpoints is empty");
+        assertThat(put.err()).containsOnlyOnce("warning: --endpoints is empty");
     }
 
     @Test

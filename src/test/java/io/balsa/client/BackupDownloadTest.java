@@ -19,13 +19,6 @@ final class BackupDownloadTest {
     private final NodeAdmin nodes = new ConnectionNodeAdmin(null);
 
     @Test
-    void anOlderLeaderIsNotAsked() {
-        assertThatThrownBy(() -> new BackupDownload(nodes, leader(Optional.empty()), "a1", Timers.OF_PROCESS, false))
-                .isInstanceOf(RefusedException.class)
-                .hasMessageContainingAll("too old", "--data");
-    }
-
-    @Test
     void aSuspendedReplicaIsNoSourceButAPoisonedOneIs() {
         assertThatThrownBy(() ->
                         new BackupDownload(nodes, leaderWith(Alarm.REPLICA_SUSPENDED), "a1", Timers.OF_PROCESS, false))
@@ -56,8 +49,21 @@ final class BackupDownloadTest {
 
     private static AdminReply.Status leaderWith(String alarm) {
         List<Alarm> alarms = List.of(new Alarm(alarm, true, "", ""));
-        return leader(Optional.of(
-                new AdminReply.Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, alarms, List.of(), Optional.empty())));
+        return leader(Optional.of(new AdminReply.Replica(
+                0,
+                0,
+                0,
+                0,
+                Digests.NONE,
+                0,
+                0,
+                false,
+                alarms,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())));
     }
 
     private static AdminReply.Status leader(Optional<AdminReply.Replica> replica) {

@@ -91,11 +91,25 @@ final class ReplicaAdminTest {
 
     @Test
     void aDigestIsNotComparedWithTheHashOfASnapshot() throws Exception {
-        Digests hash = new Digests(10, List.of(new Digests.Part(Digests.MAIN, 99, false)));
+        Digests hash = new Digests(10, List.of(new Digests.Part(Digests.MAIN, 99, false)), Optional.of(List.of()));
         members.accept(10)
                 .report(
                         digested(10, 7),
-                        new Replica(0, 0, 0, 0, hash, 0, 0, false, List.of(), List.of(), Optional.empty()));
+                        new Replica(
+                                0,
+                                0,
+                                0,
+                                0,
+                                hash,
+                                0,
+                                0,
+                                false,
+                                List.of(),
+                                List.of(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()));
 
         assertThat(verified(FOR_EVER).differing()).isEmpty();
     }
@@ -103,10 +117,7 @@ final class ReplicaAdminTest {
     @Test
     void aMachineThatWasLeftOutIsNotSound() throws Exception {
         members.accept(10)
-                .report(
-                        digested(10, 7),
-                        ScriptedMembers.leavingOut(10, true),
-                        ScriptedMembers.leavingOut(10, Optional.empty()));
+                .report(digested(10, 7), ScriptedMembers.leavingOut(10, true), ScriptedMembers.leavingOut(10, true));
 
         Verification result = verified(FOR_EVER);
 
@@ -232,14 +243,13 @@ final class ReplicaAdminTest {
         assertFails(admin.skip(8, Duration.ZERO), OutcomeUnknownException.class, "command 8 still blocks n2");
     }
 
-    /** The client may have sent the request twice, and the leader may have accepted the first one. */
     @Test
-    void aLeaderThatHasSteppedDownMayHaveAcceptedASkip() {
+    void aLeaderThatHasSteppedDownHasNotAcceptedASkip() {
         members.refuse(Refusal.NOT_LEADER, "");
 
         assertFails(
                 new ReplicaAdmin(members, Duration.ZERO, Timers.OF_PROCESS).skip(8, LIMIT),
-                OutcomeUnknownException.class,
+                UnavailableException.class,
                 "stepped");
     }
 

@@ -89,23 +89,37 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
                 3 << 19,
                 8 << 20,
                 4,
-                new Digests(index, parts),
+                new Digests(index, parts, Optional.of(List.of())),
                 5,
                 0,
                 false,
                 List.of(alarms),
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
     /** Returns a replica that has a digest only of its sessions. */
-    public static Replica leavingOut(long index, Optional<List<Digests.LeftOut>> said) {
-        Digests digests = new Digests(index, List.of(new Digests.Part(Digests.SESSIONS, 15, true)), said);
-        return new Replica(0, 0, 0, 0, digests, 5, 0, false, List.of(), List.of(), Optional.empty());
-    }
-
     public static Replica leavingOut(long index, boolean failed) {
-        return leavingOut(index, Optional.of(List.of(new Digests.LeftOut(Digests.MAIN, failed))));
+        Optional<List<Digests.LeftOut>> said = Optional.of(List.of(new Digests.LeftOut(Digests.MAIN, failed)));
+        Digests digests = new Digests(index, List.of(new Digests.Part(Digests.SESSIONS, 15, true)), said);
+        return new Replica(
+                0,
+                0,
+                0,
+                0,
+                digests,
+                5,
+                0,
+                false,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public static Replica raising(Alarm... alarms) {
@@ -114,12 +128,40 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
 
     public static Replica heldAt(long index) {
         Alarm alarm = new Alarm(Alarm.POISON_COMMAND, true, "it fails on " + index, "skip it");
-        return new Replica(0, 0, 0, 0, Digests.NONE, 0, index, false, List.of(alarm), List.of(), Optional.empty());
+        return new Replica(
+                0,
+                0,
+                0,
+                0,
+                Digests.NONE,
+                0,
+                index,
+                false,
+                List.of(alarm),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns a replica with state on disk. */
     public static Replica storing(StoreStatus store) {
-        return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, List.of(), List.of(), Optional.of(store));
+        return new Replica(
+                0,
+                0,
+                0,
+                0,
+                Digests.NONE,
+                0,
+                0,
+                false,
+                List.of(),
+                List.of(),
+                Optional.of(store),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public static Status storing(String node, StoreStatus store) {
@@ -127,7 +169,21 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
     }
 
     public static Replica refilling() {
-        return new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, true, List.of(SUSPENDED), List.of(), Optional.empty());
+        return new Replica(
+                0,
+                0,
+                0,
+                0,
+                Digests.NONE,
+                0,
+                0,
+                true,
+                List.of(SUSPENDED),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns the status of a member that has committed index 20,000 and has a snapshot at 20. The leader is n1. */

@@ -68,8 +68,8 @@ final class SharingPoolTest {
         pools.add(journals);
         for (int i = 0; i < 10; i++) {
             journals.execute(() -> {
-                BlockingCall.announce();
-                BlockingCall.announce();
+                GrowingPool.beforeBlocking();
+                GrowingPool.beforeBlocking();
                 unstuck.join();
             });
         }

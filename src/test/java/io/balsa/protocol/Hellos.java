@@ -11,10 +11,32 @@ import java.util.Optional;
 public final class Hellos {
     public static final Hello.Formats FORMATS = new Hello.Formats(FormatLevel.NEWEST, FormatLevel.NEWEST);
 
-    public static final Hello.Replica REPLICA =
-            new Hello.Replica(0, Digests.NONE, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+    public static final Hello.Replica REPLICA = replica(0, 0);
 
     private Hellos() {}
+
+    /** A sound replica without shards or versions. */
+    public static Hello.Replica replica(long quotaBytes, long appliedIndex) {
+        return new Hello.Replica(
+                quotaBytes,
+                Digests.NONE,
+                false,
+                appliedIndex,
+                0,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
 
     /** The greeting of a server that has a log and the usual priority. */
     public static Hello from(Sender sender, String address) {

@@ -68,7 +68,8 @@ public final class SampleMessages {
             1,
             2,
             List.of(REPORT),
-            Optional.of(List.of(new Hello.SetMachine("accounts", "shop.Bank", true, CODE))));
+            Optional.of(List.of(new Hello.SetMachine("accounts", "shop.Bank", true, CODE))),
+            Optional.empty());
     private static final ShardStatus SHARD = new ShardStatus(
             "accounts-7",
             List.of("n1"),
@@ -106,7 +107,8 @@ public final class SampleMessages {
             List.of(new MachineVersion("bank", 2, 1, 3)),
             Optional.of(new StoreStatus(1, 2, true, false, 3, 4, 5, 6)),
             Optional.empty(),
-            List.of("gone"));
+            Optional.empty(),
+            Optional.of(List.of("gone")));
 
     private final ActorTestKit kit;
 
@@ -150,10 +152,10 @@ public final class SampleMessages {
     private List<Object> requests() {
         Client client = new Client(probe(), probe());
         return List.of(
-                new ClientRequest.Submit(TARGET, 1, client, 2, 3, 0, TWO),
-                new ClientRequest.OpenSession(TARGET, 1, client),
+                new ClientRequest.Submit(TARGET, 1, client, 2, 3, 0, TWO, Optional.empty(), Optional.empty()),
+                PlainRequests.openSession(TARGET, 1, client),
                 new ClientRequest.CloseSession(TARGET, 1, client, 2),
-                new ClientRequest.Query(TARGET, 1, client, Consistency.STALE, ClientRequest.Query.ANY_AGE, TWO),
+                PlainRequests.query(TARGET, 1, client, Consistency.STALE, ClientRequest.Query.ANY_AGE, TWO),
                 new ClientRequest.Query(
                         TARGET,
                         1,

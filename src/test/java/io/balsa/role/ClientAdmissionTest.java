@@ -18,6 +18,7 @@ import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
@@ -119,7 +120,7 @@ final class ClientAdmissionTest {
 
     private ClientReply read(Target target) {
         TestProbe<ClientReply> client = server.kit().createTestProbe();
-        server.tell(new ClientRequest.Query(
+        server.tell(PlainRequests.query(
                 target,
                 1,
                 new Client(client.getRef(), client.getRef()),

@@ -71,7 +71,9 @@ final class DeafPeerTest {
 
         Digests own = digestsOf(server.status());
         announce(N4, own);
-        announce(N2, new Digests(own.index(), List.of(new Digests.Part(Digests.MAIN, -1, true))));
+        announce(
+                N2,
+                new Digests(own.index(), List.of(new Digests.Part(Digests.MAIN, -1, true)), Optional.of(List.of())));
         beat(300, N2, N4);
 
         assertThat(operator.expectMessageClass(MembersChanged.class).toString())
@@ -100,7 +102,25 @@ final class DeafPeerTest {
     private void announce(NodeId peer, Digests digests) {
         server.announceReplica(
                 peer,
-                new Hello.Replica(0, digests, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty()));
+                new Hello.Replica(
+                        0,
+                        digests,
+                        false,
+                        0,
+                        0,
+                        -1,
+                        List.of(),
+                        List.of(),
+                        DiskQuota.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private void ask(Members change) {

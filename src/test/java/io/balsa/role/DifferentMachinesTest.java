@@ -119,13 +119,40 @@ final class DifferentMachinesTest {
     private void announce(NodeId peer, Optional<List<String>> machines) {
         server.announceReplica(
                 peer,
-                new Hello.Replica(0, Digests.NONE, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, machines));
+                new Hello.Replica(
+                        0,
+                        Digests.NONE,
+                        false,
+                        0,
+                        0,
+                        -1,
+                        List.of(),
+                        List.of(),
+                        DiskQuota.NONE,
+                        machines,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private boolean isAppended(byte[] command) {
         long before = server.status().last().index();
         Client sender = new Client(client.ref(), client.ref());
-        server.tell(new ClientRequest.Submit(new Target("test", "main"), 1, sender, 0, 0, 0, new byte[][] {command}));
+        server.tell(new ClientRequest.Submit(
+                new Target("test", "main"),
+                1,
+                sender,
+                0,
+                0,
+                0,
+                new byte[][] {command},
+                Optional.empty(),
+                Optional.empty()));
         return server.status().last().index() > before;
     }
 }

@@ -16,6 +16,7 @@ import io.balsa.protocol.Hellos;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.Members;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
@@ -185,10 +186,11 @@ final class ExhaustivenessTest {
         TestProbe<io.balsa.protocol.Subscription.Deliver> subscriber =
                 server.kit().createTestProbe();
         return List.of(
-                new ClientRequest.Submit(TARGET, 1, client, 0, 0, 0, new byte[][] {{1}}),
-                new ClientRequest.OpenSession(TARGET, 2, client),
+                new ClientRequest.Submit(
+                        TARGET, 1, client, 0, 0, 0, new byte[][] {{1}}, Optional.empty(), Optional.empty()),
+                PlainRequests.openSession(TARGET, 2, client),
                 new ClientRequest.CloseSession(TARGET, 3, client, 9),
-                new ClientRequest.Query(
+                PlainRequests.query(
                         TARGET, 4, client, Consistency.LINEARIZABLE, ClientRequest.Query.ANY_AGE, new byte[][] {{1}}),
                 new ClientRequest.Subscribe(TARGET, 5, client, 1, subscriber.getRef()),
                 new Local.Resign(resigned.getRef()));

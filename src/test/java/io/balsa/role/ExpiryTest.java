@@ -14,6 +14,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -148,7 +149,16 @@ final class ExpiryTest {
 
     private void submit() {
         Client receiver = new Client(client.getRef(), client.getRef());
-        server.tell(new ClientRequest.Submit(new Target("test", "main"), 1, receiver, 0, 0, 0, new byte[][] {{1}}));
+        server.tell(new ClientRequest.Submit(
+                new Target("test", "main"),
+                1,
+                receiver,
+                0,
+                0,
+                0,
+                new byte[][] {{1}},
+                Optional.empty(),
+                Optional.empty()));
     }
 
     /** Lets time pass while n2 answers each heartbeat. It has the log up to {@code match}. */

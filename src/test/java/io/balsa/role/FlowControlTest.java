@@ -14,6 +14,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,7 +95,8 @@ final class FlowControlTest {
         TestProbe<ClientReply> unusedProbe = server.kit().createTestProbe();
         Client client = new Client(unusedProbe.getRef(), unusedProbe.getRef());
         for (int i = 0; i < count; i++) {
-            server.tell(new ClientRequest.Submit(TARGET, i, client, 0, 0, 0, new byte[][] {new byte[bytes]}));
+            server.tell(new ClientRequest.Submit(
+                    TARGET, i, client, 0, 0, 0, new byte[][] {new byte[bytes]}, Optional.empty(), Optional.empty()));
         }
         server.status();
     }

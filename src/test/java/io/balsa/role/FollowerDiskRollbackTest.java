@@ -17,6 +17,7 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,7 +135,15 @@ final class FollowerDiskRollbackTest {
 
     private void submit() {
         server.tell(new ClientRequest.Submit(
-                TARGET, 1, new Client(client.getRef(), client.getRef()), 0, 0, 0, new byte[][] {{1}}));
+                TARGET,
+                1,
+                new Client(client.getRef(), client.getRef()),
+                0,
+                0,
+                0,
+                new byte[][] {{1}},
+                Optional.empty(),
+                Optional.empty()));
         server.awaitDurable();
     }
 

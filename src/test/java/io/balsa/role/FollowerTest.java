@@ -19,6 +19,7 @@ import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -185,7 +186,7 @@ final class FollowerTest {
         server.holdMachine();
         for (int i = 0; i < 70; i++) {
             byte[][] queries = {new byte[1 << 20]};
-            server.tell(new ClientRequest.Query(
+            server.tell(PlainRequests.query(
                     new Target("test", "main"), i, reader, Consistency.STALE, ClientRequest.Query.ANY_AGE, queries));
         }
         ClientReply.Rejected busy = client.expectMessageClass(ClientReply.Rejected.class);

@@ -24,6 +24,7 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Members;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
@@ -184,7 +185,16 @@ final class FormatLevelTest {
         lead();
         byte[][] command = {MachineAddress.put(ServerHarness.QUEUE, new byte[1])};
 
-        server.tell(new ClientRequest.Submit(TARGET, 1, new Client(client.ref(), client.ref()), 0, 0, 0, command));
+        server.tell(new ClientRequest.Submit(
+                TARGET,
+                1,
+                new Client(client.ref(), client.ref()),
+                0,
+                0,
+                0,
+                command,
+                Optional.empty(),
+                Optional.empty()));
 
         assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.UNSUPPORTED);
         assertThat(lastIndex()).isEqualTo(2);
@@ -196,7 +206,7 @@ final class FormatLevelTest {
         restart(ServerHarness.with(Map.of(ServerHarness.QUEUE, "")));
         byte[][] query = {MachineAddress.put(ServerHarness.QUEUE, new byte[1])};
 
-        server.tell(new ClientRequest.Query(
+        server.tell(PlainRequests.query(
                 TARGET, 1, new Client(client.ref(), client.ref()), Consistency.STALE, Long.MAX_VALUE, query));
 
         assertThat(client.expectMessageClass(Rejected.class).reason()).isEqualTo(Reason.NOT_LEADER);

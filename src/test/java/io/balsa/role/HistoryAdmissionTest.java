@@ -7,7 +7,6 @@ import static io.balsa.role.ServerHarness.heartbeat;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.model.DiskQuota;
 import io.balsa.model.EntryId;
 import io.balsa.model.History;
 import io.balsa.model.HistoryTag;
@@ -26,7 +25,6 @@ import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
-import io.balsa.protocol.reply.Digests;
 import io.balsa.storage.offline.FolderCheck;
 import java.util.List;
 import java.util.Map;
@@ -278,8 +276,7 @@ final class HistoryAdmissionTest {
     }
 
     private Hello hello(Sender sender, boolean fresh, long applied) {
-        Hello.Replica replica = new Hello.Replica(
-                0, Digests.NONE, false, applied, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+        Hello.Replica replica = Hellos.replica(0, applied);
         String address = "pekko://raft@127.0.0.1:7999/user/raft";
         Optional<Hello.Formats> formats = Optional.of(Hellos.FORMATS);
         return new Hello(

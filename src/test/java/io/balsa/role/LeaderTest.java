@@ -14,6 +14,7 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
@@ -74,8 +75,8 @@ final class LeaderTest {
         Client both = new Client(client.getRef(), client.getRef());
         byte[][] commands = {new byte[2000]};
 
-        server.tell(new ClientRequest.Submit(TARGET, 7, both, 10, 1, 1, commands));
-        server.tell(new ClientRequest.Submit(TARGET, 8, both, 10, 1, 1, commands));
+        server.tell(new ClientRequest.Submit(TARGET, 7, both, 10, 1, 1, commands, Optional.empty(), Optional.empty()));
+        server.tell(new ClientRequest.Submit(TARGET, 8, both, 10, 1, 1, commands, Optional.empty(), Optional.empty()));
 
         assertThat(server.status().last().index()).isEqualTo(3);
         ClientReply.Rejected copy = client.expectMessageClass(ClientReply.Rejected.class);
@@ -157,8 +158,8 @@ final class LeaderTest {
     /** The id must not be the index of the session's entry, which every client could guess. */
     @Test
     void theIdOfASessionCannotBeGuessed() {
-        server.tell(new ClientRequest.OpenSession(TARGET, 7, client()));
-        server.tell(new ClientRequest.OpenSession(TARGET, 8, client()));
+        server.tell(PlainRequests.openSession(TARGET, 7, client()));
+        server.tell(PlainRequests.openSession(TARGET, 8, client()));
         follow(N2, 4);
         long one = ((ClientReply.SessionOpened) client.receiveMessage()).session();
         long other = ((ClientReply.SessionOpened) client.receiveMessage()).session();
@@ -173,7 +174,7 @@ final class LeaderTest {
         follow(N2, 2);
         server.received(N2);
         server.tell(new ClientRequest.OpenSession(TARGET, 7, client(), Optional.of(wanted), Optional.empty()));
-        server.tell(new ClientRequest.OpenSession(TARGET, 8, client()));
+        server.tell(PlainRequests.openSession(TARGET, 8, client()));
 
         assertThat(List.of(expireAfter(nextWithEntries(N2)), expireAfter(nextWithEntries(N2))))
                 .containsExactly(expireAfter, 3_600_000L);
@@ -187,7 +188,8 @@ final class LeaderTest {
     void refusesACommandThatIsTooLarge() {
         follow(N2, 2);
         byte[][] commands = {new byte[1024 * 1024 + ClientRequest.ROOM + 1]};
-        server.tell(new ClientRequest.Submit(TARGET, 7, client(), 0, 0, 0, commands));
+        server.tell(
+                new ClientRequest.Submit(TARGET, 7, client(), 0, 0, 0, commands, Optional.empty(), Optional.empty()));
         assertThat(rejection().reason()).isEqualTo(Reason.TOO_LARGE);
         assertThat(server.measures().refused().of(Reason.TOO_LARGE.name())).isEqualTo(1);
         assertThat(server.status().last().index()).isEqualTo(2);
@@ -196,13 +198,14 @@ final class LeaderTest {
     @Test
     void refusesAnotherClustersClient() {
         Target other = new Target("other", "main");
-        server.tell(new ClientRequest.Submit(other, 7, client(), 0, 0, 0, new byte[][] {{1}}));
+        server.tell(new ClientRequest.Submit(
+                other, 7, client(), 0, 0, 0, new byte[][] {{1}}, Optional.empty(), Optional.empty()));
         assertThat(rejection().reason()).isEqualTo(Reason.FOREIGN);
     }
 
     @Test
     void aClientThatNamesNoClusterMayOnlyAskAboutTheServer() {
-        server.tell(new ClientRequest.OpenSession(new Target("", ""), 7, client()));
+        server.tell(PlainRequests.openSession(new Target("", ""), 7, client()));
         assertThat(rejection().reason()).isEqualTo(Reason.FOREIGN);
 
         TestProbe<AdminReply> operator = server.kit().createTestProbe();
@@ -234,7 +237,8 @@ final class LeaderTest {
     void entriesAfterALargeOneUseTheSameConnectionUntilItHasArrived() {
         follow(N2, 2);
         server.received(N2);
-        server.tell(new ClientRequest.Submit(TARGET, 1, client(), 0, 0, 0, new byte[][] {new byte[100_000]}));
+        server.tell(new ClientRequest.Submit(
+                TARGET, 1, client(), 0, 0, 0, new byte[][] {new byte[100_000]}, Optional.empty(), Optional.empty()));
         submit(1, 2);
         assertThat(server.cameInBulk(nextWithEntries(N2))).isTrue();
         assertThat(server.cameInBulk(nextWithEntries(N2))).isTrue();
@@ -303,12 +307,13 @@ final class LeaderTest {
 
     private void submit(int count, long request) {
         byte[][] commands = new byte[count][4];
-        server.tell(new ClientRequest.Submit(TARGET, request, client(), 0, 0, 0, commands));
+        server.tell(new ClientRequest.Submit(
+                TARGET, request, client(), 0, 0, 0, commands, Optional.empty(), Optional.empty()));
     }
 
     private void query(long request) {
         byte[][] queries = {{1}};
-        server.tell(new ClientRequest.Query(
+        server.tell(PlainRequests.query(
                 TARGET, request, client(), Consistency.LINEARIZABLE, ClientRequest.Query.ANY_AGE, queries));
     }
 

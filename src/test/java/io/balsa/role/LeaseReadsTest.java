@@ -11,6 +11,7 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.Rpc.ReadIndex;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
@@ -189,7 +190,7 @@ final class LeaseReadsTest {
 
     private void query() {
         Client answers = new Client(client.getRef(), client.getRef());
-        server.tell(new ClientRequest.Query(
+        server.tell(PlainRequests.query(
                 TARGET, 1, answers, Consistency.LEASE, ClientRequest.Query.ANY_AGE, new byte[][] {{1}}));
     }
 }

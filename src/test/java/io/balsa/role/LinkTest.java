@@ -16,6 +16,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
@@ -145,7 +146,8 @@ final class LinkTest {
     private void submit() {
         TestProbe<ClientReply> client = server.kit().createTestProbe();
         Client ref = new Client(client.getRef(), client.getRef());
-        server.tell(new ClientRequest.Submit(new Target("test", "main"), 1, ref, 0, 0, 0, new byte[][] {{1}}));
+        server.tell(new ClientRequest.Submit(
+                new Target("test", "main"), 1, ref, 0, 0, 0, new byte[][] {{1}}, Optional.empty(), Optional.empty()));
     }
 
     private static boolean hasEntries(RaftMessage message) {

@@ -48,6 +48,23 @@ final class RefillRequestTest {
 
     private static Hello.Replica applied(long index) {
         return new Hello.Replica(
-                0, Digests.NONE, false, index, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+                0,
+                Digests.NONE,
+                false,
+                index,
+                0,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -17,7 +17,9 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.AdminReply;
@@ -82,7 +84,7 @@ final class ReplicaUpkeepTest {
         beat();
         beat();
         assertThat(server.status().last().index()).as("the comparison").isEqualTo(3);
-        server.tell(new Local.Digested(new Digests(3, List.of()), 0));
+        server.tell(new Local.Digested(new Digests(3, List.of(), Optional.of(List.of())), 0));
 
         for (int i = 0; i < 5; i++) {
             beat();
@@ -99,7 +101,24 @@ final class ReplicaUpkeepTest {
         server.announceReplica(
                 N3,
                 new Hello.Replica(
-                        32 * MIB, Digests.NONE, true, 0, 0, 0, List.of(), List.of(), DiskQuota.NONE, Optional.empty()));
+                        32 * MIB,
+                        Digests.NONE,
+                        true,
+                        0,
+                        0,
+                        0,
+                        List.of(),
+                        List.of(),
+                        DiskQuota.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
 
         IntStream.range(0, 6).forEach(round -> beat());
 
@@ -154,6 +173,14 @@ final class ReplicaUpkeepTest {
                                 List.of(),
                                 List.of(),
                                 DiskQuota.NONE,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
                                 Optional.empty())));
 
         server.tell(new Local.Digested(digests(1, false), 0));
@@ -168,19 +195,7 @@ final class ReplicaUpkeepTest {
         assertThat(skip(2).reason()).contains("no member waits");
         server.tell(new Local.Blocked(2, "it has failed"));
         server.announceReplica(N2, blocked(2));
-        server.announceReplica(
-                N3,
-                new Hello.Replica(
-                        32 * MIB,
-                        Digests.NONE,
-                        false,
-                        2,
-                        0,
-                        -1,
-                        List.of(),
-                        List.of(),
-                        DiskQuota.NONE,
-                        Optional.empty()));
+        server.announceReplica(N3, Hellos.replica(32 * MIB, 2));
         assertThat(skip(2).reason()).contains("n3] applied the command");
         server.tell(new Local.Blocked(9, "it has failed"));
         assertThat(skip(9).reason()).contains("only [n1] failed");
@@ -208,8 +223,16 @@ final class ReplicaUpkeepTest {
     void aHeldLeaderRefusesCommandsAndAnswersStaleReads() {
         server.tell(new Local.Blocked(3, "it has failed"));
 
-        server.tell(
-                new ClientRequest.Submit(TARGET, 1, new Client(client.ref(), client.ref()), 0, 0, 0, new byte[1][1]));
+        server.tell(new ClientRequest.Submit(
+                TARGET,
+                1,
+                new Client(client.ref(), client.ref()),
+                0,
+                0,
+                0,
+                new byte[1][1],
+                Optional.empty(),
+                Optional.empty()));
 
         assertThat(client.expectMessageClass(ClientReply.Rejected.class).reason())
                 .isEqualTo(Reason.BUSY);
@@ -231,6 +254,14 @@ final class ReplicaUpkeepTest {
                         List.of(),
                         List.of(),
                         DiskQuota.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
 
         server.tell(new AdminRequest.Transfer(TARGET, 1, operator.ref(), Optional.of("n2")));
@@ -246,8 +277,8 @@ final class ReplicaUpkeepTest {
 
     private ClientReply staleRead() {
         Client reader = new Client(client.ref(), client.ref());
-        server.tell(new ClientRequest.Query(
-                TARGET, 1, reader, Consistency.STALE, ClientRequest.Query.ANY_AGE, new byte[1][1]));
+        server.tell(
+                PlainRequests.query(TARGET, 1, reader, Consistency.STALE, ClientRequest.Query.ANY_AGE, new byte[1][1]));
         return client.receiveMessage();
     }
 
@@ -278,17 +309,51 @@ final class ReplicaUpkeepTest {
     }
 
     private static Digests digests(long value, boolean exact) {
-        return new Digests(2, List.of(new Digests.Part(Digests.MAIN, value, exact)));
+        return new Digests(2, List.of(new Digests.Part(Digests.MAIN, value, exact)), Optional.of(List.of()));
     }
 
     private static Hello.Replica withDigests(long value) {
         return new Hello.Replica(
-                32 * MIB, digests(value), false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+                32 * MIB,
+                digests(value),
+                false,
+                0,
+                0,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static Hello.Replica withQuota(long bytes) {
         return new Hello.Replica(
-                bytes, Digests.NONE, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+                bytes,
+                Digests.NONE,
+                false,
+                0,
+                0,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static Hello.Replica blocked(long index) {
@@ -302,6 +367,14 @@ final class ReplicaUpkeepTest {
                 List.of(),
                 List.of(),
                 DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

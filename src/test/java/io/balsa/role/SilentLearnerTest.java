@@ -81,7 +81,16 @@ final class SilentLearnerTest {
         ask(BOTH);
         TestProbe<ClientReply> replies = server.kit().createTestProbe();
         Client client = new Client(replies.ref(), replies.ref());
-        server.tell(new Submit(new Target("test", "main"), 1, client, 0, 0, 0, new byte[][] {{1}}));
+        server.tell(new Submit(
+                new Target("test", "main"),
+                1,
+                client,
+                0,
+                0,
+                0,
+                new byte[][] {{1}},
+                Optional.empty(),
+                Optional.empty()));
         silenceFourth(800);
         follow(N5, ADDED);
         follow(N5, ADDED + 1);

@@ -15,6 +15,7 @@ import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
@@ -196,7 +197,7 @@ final class SlowPeersTest {
     private void readUnderLease() {
         ActorRef<ClientReply> client =
                 server.kit().<ClientReply>createTestProbe().getRef();
-        server.tell(new ClientRequest.Query(
+        server.tell(PlainRequests.query(
                 new Target("test", "main"),
                 1,
                 new Client(client, client),

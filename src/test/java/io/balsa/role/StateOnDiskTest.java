@@ -78,8 +78,16 @@ final class StateOnDiskTest {
         server.tell(new Local.StoreFull(true));
         TestProbe<ClientReply> client = server.kit().createTestProbe();
 
-        server.tell(
-                new ClientRequest.Submit(TARGET, 1, new Client(client.ref(), client.ref()), 0, 0, 0, new byte[1][1]));
+        server.tell(new ClientRequest.Submit(
+                TARGET,
+                1,
+                new Client(client.ref(), client.ref()),
+                0,
+                0,
+                0,
+                new byte[1][1],
+                Optional.empty(),
+                Optional.empty()));
 
         client.expectMessageClass(ClientReply.Rejected.class);
         assertThat(alarms()).contains(Alarm.STORE_FULL);
@@ -129,7 +137,24 @@ final class StateOnDiskTest {
             server.announceReplica(
                     peer,
                     new Hello.Replica(
-                            0, Digests.NONE, true, 1, 0, 1, List.of(), List.of(), DiskQuota.NONE, Optional.empty()));
+                            0,
+                            Digests.NONE,
+                            true,
+                            1,
+                            0,
+                            1,
+                            List.of(),
+                            List.of(),
+                            DiskQuota.NONE,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty()));
         }
 
         assertThat(campaignsWithin(20_000)).isFalse();
@@ -141,7 +166,24 @@ final class StateOnDiskTest {
         server.announceReplica(
                 N2,
                 new Hello.Replica(
-                        0, Digests.NONE, true, 1, 0, 1, List.of(), List.of(), DiskQuota.NONE, Optional.empty()));
+                        0,
+                        Digests.NONE,
+                        true,
+                        1,
+                        0,
+                        1,
+                        List.of(),
+                        List.of(),
+                        DiskQuota.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
         server.deafen(N3);
 
         assertThat(campaignsWithin(20_000)).isFalse();
@@ -252,6 +294,23 @@ final class StateOnDiskTest {
 
     private static Hello.Replica applied(long index) {
         return new Hello.Replica(
-                0, Digests.NONE, false, index, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+                0,
+                Digests.NONE,
+                false,
+                index,
+                0,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -50,7 +50,14 @@ final class ShardPlannerTest {
         declared.put(
                 node,
                 new Hello.DeclaredShards(
-                        List.of(sets), "", List.of(), mebibytes * MIB, 0, List.of(), Optional.empty()));
+                        List.of(sets),
+                        "",
+                        List.of(),
+                        mebibytes * MIB,
+                        0,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private void report(String group, List<NodeId> silent) {

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -192,7 +193,8 @@ final class DamagedTailSeedsTest {
         private void write(ShardedNode node) {
             byte[][] put = {new KvCommand.Put(new byte[] {1}, new byte[random.nextInt(100)]).encode()};
             Target main = new Target(SimEnvironment.CLUSTER, SimEnvironment.GROUP);
-            node.receive(new ClientRequest.Submit(main, ++requests, new Client(client, client), 0, 0, 0, put));
+            node.receive(new ClientRequest.Submit(
+                    main, ++requests, new Client(client, client), 0, 0, 0, put, Optional.empty(), Optional.empty()));
             shards.forEach(shard -> cluster.write(shard, node));
         }
 

@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.cluster.ClientEndpoint;
 import io.balsa.sim.cluster.Cluster;
@@ -9,6 +10,7 @@ import io.balsa.sim.server.SimEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A client with a session that repeats a command, at one server after another, until one answers it. */
@@ -68,9 +70,17 @@ final class PatientClient {
         endpoint.send(
                 servers.get(target),
                 to -> session == 0
-                        ? new ClientRequest.OpenSession(SimEnvironment.TARGET, request, to)
+                        ? PlainRequests.openSession(SimEnvironment.TARGET, request, to)
                         : new ClientRequest.Submit(
-                                SimEnvironment.TARGET, request, to, session, sequence, sequence, commands));
+                                SimEnvironment.TARGET,
+                                request,
+                                to,
+                                session,
+                                sequence,
+                                sequence,
+                                commands,
+                                Optional.empty(),
+                                Optional.empty()));
         tryNextServer(TIMEOUT, request);
     }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -327,8 +328,16 @@ final class PurgeTest {
         Client client = new Client(inbox.narrow(), inbox.narrow());
         answers.clear();
         cluster.nodes()
-                .forEach(node -> node.receive(
-                        new ClientRequest.Submit(target(group), 1, client, 0, 0, 0, new byte[][] {command.encode()})));
+                .forEach(node -> node.receive(new ClientRequest.Submit(
+                        target(group),
+                        1,
+                        client,
+                        0,
+                        0,
+                        0,
+                        new byte[][] {command.encode()},
+                        Optional.empty(),
+                        Optional.empty())));
         await(() -> answers.stream().anyMatch(ClientReply.Submitted.class::isInstance));
     }
 

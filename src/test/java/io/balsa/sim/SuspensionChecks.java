@@ -5,6 +5,7 @@ import io.balsa.model.NodeId;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.cluster.ClientEndpoint;
@@ -129,7 +130,7 @@ final class SuspensionChecks implements SimNetwork.Tap {
             forbiddenReads.add(request);
             reader.send(
                     cluster.server(id),
-                    to -> new ClientRequest.Query(
+                    to -> PlainRequests.query(
                             SimEnvironment.TARGET,
                             request,
                             to,

@@ -41,8 +41,25 @@ final class NodeStatesTest {
         return new MachineVersion("bank", played, 1, newest);
     }
 
+    private static Replica running(MachineVersion... versions) {
+        return new Replica(
+                0,
+                0,
+                0,
+                0,
+                null,
+                0,
+                0,
+                false,
+                List.of(),
+                List.of(versions),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
     private static Status member(int level, int allowed, MachineVersion... versions) {
-        Replica replica = new Replica(0, 0, 0, 0, null, 0, 0, false, List.of(), List.of(versions), Optional.empty());
         return new Status(
                 1,
                 "test",
@@ -62,6 +79,6 @@ final class NodeStatesTest {
                 "",
                 List.of(),
                 Optional.of(new FormatLevels(level, 4, allowed)),
-                Optional.of(replica));
+                Optional.of(running(versions)));
     }
 }

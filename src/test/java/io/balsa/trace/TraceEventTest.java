@@ -12,6 +12,7 @@ import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Local;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
@@ -129,12 +130,13 @@ final class TraceEventTest {
     @Test
     void whatClientsSay() throws IOException {
         byte[][] commands = {{1}, {2, 3}};
-        RaftMessage submit = new ClientRequest.Submit(TARGET, 4, null, 12, 5, 3, commands);
+        RaftMessage submit =
+                new ClientRequest.Submit(TARGET, 4, null, 12, 5, 3, commands, Optional.empty(), Optional.empty());
         assertThat(by("Leader", 3, new EventDetails.Received(submit)))
                 .hasToString("n1@3 Leader ← client Submit request=4 session=12 firstSequence=5 firstUnacknowledged=3"
                         + " commands=2 bytes=3");
         RaftMessage query =
-                new ClientRequest.Query(TARGET, 4, null, Consistency.STALE, ClientRequest.Query.ANY_AGE, commands);
+                PlainRequests.query(TARGET, 4, null, Consistency.STALE, ClientRequest.Query.ANY_AGE, commands);
         assertThat(json(by("Leader", 3, new EventDetails.Received(query))))
                 .endsWith("\"event\":\"receive\",\"message\":{\"kind\":\"Query\",\"request\":4,"
                         + "\"consistency\":\"STALE\",\"queries\":2}}");

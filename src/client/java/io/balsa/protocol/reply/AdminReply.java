@@ -112,69 +112,7 @@ public sealed interface AdminReply {
             Optional<StoreStatus> store,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> shards,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> allSets,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> removedSets) {
-
-        /** Puts each set where its readers expect it. */
-        public Replica(
-                long generation,
-                long usedBytes,
-                long quotaBytes,
-                int sessions,
-                Digests digests,
-                long agreedIndex,
-                long poisonIndex,
-                boolean refilling,
-                List<Alarm> alarms,
-                List<MachineVersion> versions,
-                Optional<StoreStatus> store,
-                Optional<List<ShardSet>> sets,
-                List<String> removed) {
-            this(
-                    generation,
-                    usedBytes,
-                    quotaBytes,
-                    sessions,
-                    digests,
-                    agreedIndex,
-                    poisonIndex,
-                    refilling,
-                    alarms,
-                    versions,
-                    store,
-                    sets,
-                    Optional.empty(),
-                    Optional.of(removed).filter(names -> !names.isEmpty()));
-        }
-
-        /** The replica of a cluster without shards. */
-        public Replica(
-                long generation,
-                long usedBytes,
-                long quotaBytes,
-                int sessions,
-                Digests digests,
-                long agreedIndex,
-                long poisonIndex,
-                boolean refilling,
-                List<Alarm> alarms,
-                List<MachineVersion> versions,
-                Optional<StoreStatus> store) {
-            this(
-                    generation,
-                    usedBytes,
-                    quotaBytes,
-                    sessions,
-                    digests,
-                    agreedIndex,
-                    poisonIndex,
-                    refilling,
-                    alarms,
-                    versions,
-                    store,
-                    Optional.empty(),
-                    List.of());
-        }
-    }
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> removedSets) {}
 
     /**
      * The result of a {@link io.balsa.protocol.AdminRequest.Verify}, {@link io.balsa.protocol.AdminRequest.Skip} or

@@ -1,22 +1,19 @@
 package io.balsa.protocol.reply;
 
 import io.balsa.InternalApi;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * The digests of one replica's state at one index.
  *
  * @param index of the entry that asked for them; 0 when the server has made none since its start
  * @param parts one for each state machine, and one for the sessions
- * @param leftOut the machines that have no part; missing in the digests of older versions, which do not say so
+ * @param leftOut the machines that have no part; missing if there are no digests
  */
 @InternalApi
 public record Digests(long index, List<Part> parts, Optional<List<LeftOut>> leftOut) {
-    public static final Digests NONE = new Digests(0, List.of());
+    public static final Digests NONE = new Digests(0, List.of(), Optional.empty());
 
     /** The name of the machine that gets commands without a name. No named machine can have it. */
     public static final String MAIN = "(main)";
@@ -29,36 +26,12 @@ public record Digests(long index, List<Part> parts, Optional<List<LeftOut>> left
         leftOut = leftOut.map(List::copyOf);
     }
 
-    /** Creates digests as an older version sends them. */
-    public Digests(long index, List<Part> parts) {
-        this(index, parts, Optional.empty());
-    }
-
     /**
      * A machine without a digest.
      *
      * @param failed whether its code has thrown; otherwise a snapshot or an earlier digest was still in progress
      */
     public record LeftOut(String name, boolean failed) {}
-
-    /**
-     * Returns the names of the machines without a digest. An older version does not name them, so for it they are the
-     * machines that only the other members' digests have.
-     */
-    public SortedSet<String> missingAmong(Collection<Digests> all) {
-        SortedSet<String> missing = new TreeSet<>();
-        if (leftOut.isPresent()) {
-            leftOut.get().forEach(machine -> missing.add(machine.name()));
-            return missing;
-        }
-        missing.add(MAIN);
-        for (Digests other : all) {
-            other.parts().forEach(part -> missing.add(part.name()));
-            other.leftOut().orElse(List.of()).forEach(machine -> missing.add(machine.name()));
-        }
-        parts.forEach(part -> missing.remove(part.name()));
-        return missing;
-    }
 
     /**
      * @param name of the machine, {@link #MAIN} or {@link #SESSIONS}

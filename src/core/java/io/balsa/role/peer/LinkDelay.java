@@ -117,18 +117,6 @@ public final class LinkDelay {
     }
 
     /**
-     * Forgets the measurements if the peer has sent no stamp for a while, as after a downgrade to a version without
-     * stamps. One greeting without a stamp is not enough, because the echo of a pass has none in any version.
-     */
-    void onHelloWithoutStamp(long now) {
-        if (now - lastAt > timing.firstWord().toNanos()) {
-            last = Optional.empty();
-            delay = 0;
-            latest = 0;
-        }
-    }
-
-    /**
      * Returns by how much this greeting is later than the one before announced. A silence that even the longest
      * election timeout could not bridge is an outage, and counts as 0.
      */

@@ -237,7 +237,7 @@ public final class PeerLink {
         lastHello = Optional.of(hello);
         long now = clock.now();
         firstHelloAt = firstHelloAt == NEVER ? now : firstHelloAt;
-        hello.stamp().ifPresentOrElse(times -> delay.onHello(times, now), () -> delay.onHelloWithoutStamp(now));
+        hello.stamp().ifPresent(times -> delay.onHello(times, now));
         adaptToDelay();
     }
 

@@ -93,16 +93,15 @@ final class DigestRounds {
         return allHaveAnswered && anyIsWrong ? Verdict.VOTERS_DIFFER : Verdict.UNKNOWN;
     }
 
-    /** A learner that lacks a digest of the voter has shown nothing. Version 1.0 leaves some out silently. */
+    /** A learner that lacks a digest of the voter has shown nothing. */
     private Verdict compare(Hello.Replica learner, Hello.Replica voter) {
         if (Stream.of(learner, voter).flatMap(this::missingIn).findAny().isPresent()) {
             return Verdict.UNKNOWN;
         }
         List<Digests.Part> shown = learner.digests().parts();
-        boolean namesAll = learner.digests().leftOut().isPresent();
         boolean differs = voter.digests().parts().stream()
                 .filter(part -> part.exact() || trustSnapshots)
-                .anyMatch(part -> (namesAll && part.exact() && !part.name().equals(Digests.SESSIONS))
+                .anyMatch(part -> (part.exact() && !part.name().equals(Digests.SESSIONS))
                         ? !shown.contains(part)
                         : shown.stream().anyMatch(part::contradicts));
         return differs ? Verdict.DIFFERENT : Verdict.EQUAL;

@@ -282,6 +282,9 @@ public final class LocalReplica implements Replica {
     public AdminReply.Replica status() {
         measureEffects();
         Usage usage = quotas.usage();
+        List<String> removedSets = node.committedConfiguration().decisions().sharding().removed().stream()
+                .map(removed -> removed.set().name())
+                .toList();
         return new AdminReply.Replica(
                 node.committedConfiguration().decisions().generation(),
                 usage.usedBytes(),
@@ -295,9 +298,8 @@ public final class LocalReplica implements Replica {
                 versions.running(),
                 applied.engine().map(engine -> storeStatus(usage.onDisk(), engine)),
                 placement.sets(),
-                node.committedConfiguration().decisions().sharding().removed().stream()
-                        .map(removed -> removed.set().name())
-                        .toList());
+                Optional.empty(),
+                Optional.of(removedSets).filter(names -> !names.isEmpty()));
     }
 
     private StoreStatus storeStatus(StoreUsage usage, Engine.Stats engine) {

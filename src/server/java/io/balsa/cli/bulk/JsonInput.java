@@ -68,9 +68,7 @@ final class JsonInput extends FilterInputStream {
                     place + ": the input ends before its JSON does",
                     "if it was cut short, export or copy it again; " + ONLY_JSON);
         } else if (cause instanceof JsonProcessingException || cause instanceof CharConversionException) {
-            return BulkFailures.badInput(
-                    place + ": " + JsonSyntax.causeOf(cause),
-                    ONLY_JSON);
+            return BulkFailures.badInput(place + ": " + JsonSyntax.causeOf(cause), ONLY_JSON);
         }
         return BulkFailures.ofDisk("cannot read " + name, cause, "check the file; nothing was imported");
     }

@@ -3,7 +3,6 @@ package io.balsa.http.api;
 import io.balsa.InternalApi;
 import io.balsa.client.BackupDownload;
 import io.balsa.client.NodeAdmin;
-import io.balsa.client.RefusedException;
 import io.balsa.client.Timers;
 import io.balsa.http.handler.Gateway;
 import io.balsa.http.handler.HttpProblem;
@@ -89,16 +88,12 @@ public record BackupRoutes(Gateway gateway) {
     }
 
     private static BackupDownload prepare(NodeAdmin nodes, ClusterView view, boolean withDeletedData) {
-        try {
-            return new BackupDownload(
-                    nodes,
-                    view.leading().orElseThrow(ClusterRoutes.noLeader(view)),
-                    view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)),
-                    Timers.OF_PROCESS,
-                    withDeletedData);
-        } catch (RefusedException tooOld) {
-            throw HttpProblem.of(ProblemType.UNSUPPORTED, tooOld.getMessage());
-        }
+        return new BackupDownload(
+                nodes,
+                view.leading().orElseThrow(ClusterRoutes.noLeader(view)),
+                view.leaderAddress().orElseThrow(ClusterRoutes.noLeader(view)),
+                Timers.OF_PROCESS,
+                withDeletedData);
     }
 
     /** Asks for a piece only when the client has taken the one before. */

@@ -140,16 +140,6 @@ final class LinkDelayTest {
         assertThat(here.delay.isOneWay()).isTrue();
     }
 
-    @Test
-    void aSlowPeerThatReturnsToAnOlderVersionIsNotSlowForEver() {
-        run(15_000, 2_500);
-        now += 11_000;
-
-        here.delay.onHelloWithoutStamp(here.clock());
-
-        assertThat(timeout().min()).isEqualTo(TIMING.electionMin());
-    }
-
     private ElectionTimeout timeout() {
         return ElectionTimeout.forDelay(TIMING, here.delay.nanos());
     }

@@ -64,7 +64,24 @@ final class ComparisonTest {
     @Test
     void suspendedMembersAndLearnersMakeNoMajority() {
         Hello.Replica suspended = new Hello.Replica(
-                0, exact(2, 5), true, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+                0,
+                exact(2, 5),
+                true,
+                0,
+                0,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         Configuration withLearner = new Configuration(THREE.members(), new TreeSet<>(Set.of(N1, N2)), new TreeSet<>());
 
         assertThat(new Comparison(exact(1, 5), Map.of(N2, replica(exact(2, 5)), N3, suspended))
@@ -76,7 +93,7 @@ final class ComparisonTest {
 
     @Test
     void digestsOfAnotherIndexAreNotCompared() {
-        Digests later = new Digests(8, exact(2, 6).parts());
+        Digests later = new Digests(8, exact(2, 6).parts(), Optional.of(List.of()));
 
         assertThat(compare(exact(1, 5), later, later).differences()).isEmpty();
     }
@@ -95,9 +112,9 @@ final class ComparisonTest {
         Differences differences = new Differences();
         Set<NodeId> members = THREE.members().keySet();
         differences.update(compare(exact(1, 5), exact(1, 5), exact(1, 5)), members);
-        Digests own = new Digests(9, exact(1, 5).parts());
+        Digests own = new Digests(9, exact(1, 5).parts(), Optional.of(List.of()));
 
-        differences.update(compare(own, own, new Digests(9, exact(1, 6).parts())), members);
+        differences.update(compare(own, own, new Digests(9, exact(1, 6).parts(), Optional.of(List.of()))), members);
         differences.update(compare(own, own, Digests.NONE), members);
 
         assertThat(differences.describe(N1))
@@ -136,14 +153,32 @@ final class ComparisonTest {
     }
 
     private static Hello.Replica replica(Digests digests) {
-        return new Hello.Replica(0, digests, false, 0, 0, -1, List.of(), List.of(), DiskQuota.NONE, Optional.empty());
+        return new Hello.Replica(
+                0,
+                digests,
+                false,
+                0,
+                0,
+                -1,
+                List.of(),
+                List.of(),
+                DiskQuota.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static Digests exact(long a, long b) {
-        return new Digests(7, List.of(new Part("a", a, true), new Part("b", b, true)));
+        return new Digests(7, List.of(new Part("a", a, true), new Part("b", b, true)), Optional.of(List.of()));
     }
 
     private static Digests inexact(long a) {
-        return new Digests(7, List.of(new Part("a", a, false)));
+        return new Digests(7, List.of(new Part("a", a, false)), Optional.of(List.of()));
     }
 }

@@ -58,7 +58,21 @@ final class AlarmFindingsTest {
     @Test
     void aMachineThatWaitsForItsNextVersionIsShown() {
         List<MachineVersion> versions = List.of(new MachineVersion("bank", 1, 1, 2));
-        Replica upgraded = new Replica(0, 0, 0, 0, Digests.NONE, 0, 0, false, List.of(), versions, Optional.empty());
+        Replica upgraded = new Replica(
+                0,
+                0,
+                0,
+                0,
+                Digests.NONE,
+                0,
+                0,
+                false,
+                List.of(),
+                versions,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         Diagnosis diagnosis = diagnose(status("n1"), status("n2"), status("n3", 1, 20_000, Optional.of(upgraded)));
 
         assertThat(diagnosis.findings())

@@ -5,6 +5,7 @@ import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.role.observer.Observer.Inspection;
 import io.balsa.sim.checks.CheckQuorumChecks;
@@ -215,7 +216,8 @@ public final class Cluster {
         byte[][] commands = {word.getBytes(StandardCharsets.UTF_8)};
         client.send(
                 servers.get(server),
-                to -> new ClientRequest.Submit(SimEnvironment.TARGET, request, to, 0, 0, 0, commands));
+                to -> new ClientRequest.Submit(
+                        SimEnvironment.TARGET, request, to, 0, 0, 0, commands, Optional.empty(), Optional.empty()));
         return request;
     }
 
@@ -225,14 +227,14 @@ public final class Cluster {
         long age = maxAge.length == 0 ? ClientRequest.Query.ANY_AGE : maxAge[0].toMillis();
         client.send(
                 servers.get(server),
-                to -> new ClientRequest.Query(SimEnvironment.TARGET, request, to, consistency, age, new byte[1][0]));
+                to -> PlainRequests.query(SimEnvironment.TARGET, request, to, consistency, age, new byte[1][0]));
         return request;
     }
 
     /** Opens a session through the leader; returns its id. */
     public long openSession() {
         long request = client.nextRequest();
-        client.send(servers.get(leader()), to -> new ClientRequest.OpenSession(SimEnvironment.TARGET, request, to));
+        client.send(servers.get(leader()), to -> PlainRequests.openSession(SimEnvironment.TARGET, request, to));
         return ((ClientReply.SessionOpened) awaitAnswer(request)).session();
     }
 

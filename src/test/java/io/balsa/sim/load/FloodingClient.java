@@ -2,6 +2,7 @@ package io.balsa.sim.load;
 
 import io.balsa.Consistency;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.sim.checks.ClientHistory;
@@ -14,6 +15,7 @@ import io.balsa.sim.server.SimEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** A client that sends many requests at once, without a session, and does not wait for answers. */
 final class FloodingClient {
@@ -49,7 +51,10 @@ final class FloodingClient {
         long request = client.nextRequest();
         words.put(request, word);
         byte[][] commands = {word.getBytes(StandardCharsets.UTF_8)};
-        client.send(server, to -> new ClientRequest.Submit(SimEnvironment.TARGET, request, to, 0, 0, 0, commands));
+        client.send(
+                server,
+                to -> new ClientRequest.Submit(
+                        SimEnvironment.TARGET, request, to, 0, 0, 0, commands, Optional.empty(), Optional.empty()));
     }
 
     private void query(ClusterServer server) {
@@ -58,7 +63,7 @@ final class FloodingClient {
         byte[][] queries = {SimMachine.fingerprintQuery()};
         client.send(
                 server,
-                to -> new ClientRequest.Query(
+                to -> PlainRequests.query(
                         SimEnvironment.TARGET,
                         request,
                         to,

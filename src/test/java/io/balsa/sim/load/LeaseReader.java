@@ -2,8 +2,8 @@ package io.balsa.sim.load;
 
 import io.balsa.Consistency;
 import io.balsa.model.NodeId;
-import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.ClientRequest.Query;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.sim.cluster.ClientEndpoint;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterServer;
@@ -62,7 +62,7 @@ public final class LeaseReader {
         byte[][] queries = {SimMachine.fingerprintQuery()};
         client.send(
                 leader,
-                to -> new ClientRequest.Query(
+                to -> PlainRequests.query(
                         SimEnvironment.TARGET, number, to, Consistency.LEASE, Query.ANY_AGE, queries));
     }
 }

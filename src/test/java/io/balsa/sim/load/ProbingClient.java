@@ -3,6 +3,7 @@ package io.balsa.sim.load;
 import io.balsa.Consistency;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.checks.ClientHistory;
 import io.balsa.sim.cluster.ClientEndpoint;
@@ -61,7 +62,8 @@ public final class ProbingClient {
         long number = endpoint.nextRequest();
         endpoint.send(
                 cluster.server(server),
-                to -> new ClientRequest.Submit(SimEnvironment.TARGET, number, to, 0, 0, 0, commands));
+                to -> new ClientRequest.Submit(
+                        SimEnvironment.TARGET, number, to, 0, 0, 0, commands, Optional.empty(), Optional.empty()));
         return number;
     }
 
@@ -73,7 +75,7 @@ public final class ProbingClient {
         long anyAge = ClientRequest.Query.ANY_AGE;
         endpoint.send(
                 cluster.server(server),
-                to -> new ClientRequest.Query(
+                to -> PlainRequests.query(
                         SimEnvironment.TARGET, number, to, Consistency.LINEARIZABLE, anyAge, queries));
         Optional<ClientReply.Queried> reply = await(number, tooLate)
                 .filter(ClientReply.Queried.class::isInstance)

@@ -4,6 +4,7 @@ import io.balsa.Consistency;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.ClientReply.Reason;
 import io.balsa.protocol.reply.ClientReply.Status;
@@ -193,17 +194,26 @@ public final class SimulatedClient {
     private Function<Client, ClientRequest> request(Task current) {
         long number = pending;
         if (current instanceof Open) {
-            return to -> new ClientRequest.OpenSession(SimEnvironment.TARGET, number, to);
+            return to -> PlainRequests.openSession(SimEnvironment.TARGET, number, to);
         } else if (current instanceof Write write) {
             byte[][] commands = write.words().stream()
                     .map(word -> (word + " ".repeat(write.padding())).getBytes(StandardCharsets.UTF_8))
                     .toArray(byte[][]::new);
             long first = usesSession ? write.firstSequence() : 0;
-            return to -> new ClientRequest.Submit(SimEnvironment.TARGET, number, to, session, first, first, commands);
+            return to -> new ClientRequest.Submit(
+                    SimEnvironment.TARGET,
+                    number,
+                    to,
+                    session,
+                    first,
+                    first,
+                    commands,
+                    Optional.empty(),
+                    Optional.empty());
         }
         Read query = (Read) current;
         byte[][] queries = {SimMachine.fingerprintQuery()};
-        return to -> new ClientRequest.Query(
+        return to -> PlainRequests.query(
                 SimEnvironment.TARGET, number, to, query.consistency(), query.maxAgeMillis(), queries);
     }
 

@@ -3,6 +3,7 @@ package io.balsa.sim.mistakes;
 import io.balsa.Consistency;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.cluster.ClientEndpoint;
 import io.balsa.sim.cluster.Cluster;
@@ -71,14 +72,17 @@ final class MistakeLoad {
             long number = next(server);
             String command = "w" + number + " ".repeat(random.nextInt(MOST_PADDING));
             byte[][] commands = {command.getBytes(StandardCharsets.UTF_8)};
-            endpoint.send(server, to -> new ClientRequest.Submit(SimEnvironment.TARGET, number, to, 0, 0, 0, commands));
+            endpoint.send(
+                    server,
+                    to -> new ClientRequest.Submit(
+                            SimEnvironment.TARGET, number, to, 0, 0, 0, commands, Optional.empty(), Optional.empty()));
         }
         if (random.nextInt(4) == 0) {
             long number = next(server);
             Consistency how = List.of(Consistency.values()).get(random.nextInt(Consistency.values().length));
             byte[][] queries = {SimMachine.fingerprintQuery()};
             long age = ClientRequest.Query.ANY_AGE;
-            endpoint.send(server, to -> new ClientRequest.Query(SimEnvironment.TARGET, number, to, how, age, queries));
+            endpoint.send(server, to -> PlainRequests.query(SimEnvironment.TARGET, number, to, how, age, queries));
         }
     }
 

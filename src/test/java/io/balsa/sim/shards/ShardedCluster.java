@@ -10,6 +10,7 @@ import io.balsa.model.ShardSet;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
+import io.balsa.protocol.PlainRequests;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
@@ -27,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -176,7 +178,7 @@ public final class ShardedCluster {
 
     /** Sends a lease read. An answer must have all that is committed now. */
     public void readByLease(String group, ShardedNode node) {
-        node.receive(new ClientRequest.Query(
+        node.receive(PlainRequests.query(
                 new Target(SimEnvironment.CLUSTER, group),
                 required.size(),
                 new Client(client, client),
@@ -248,7 +250,15 @@ public final class ShardedCluster {
     private void submit(String group, ShardedNode node, long command) {
         byte[][] commands = {ByteBuffer.allocate(Long.BYTES).putLong(command).array()};
         node.receive(new ClientRequest.Submit(
-                new Target(SimEnvironment.CLUSTER, group), sent.size(), new Client(client, client), 0, 0, 0, commands));
+                new Target(SimEnvironment.CLUSTER, group),
+                sent.size(),
+                new Client(client, client),
+                0,
+                0,
+                0,
+                commands,
+                Optional.empty(),
+                Optional.empty()));
         sent.add(new Sent(group, node.id()));
     }
 
