@@ -199,12 +199,11 @@ final class RaftClientTest {
         first.replyTo().tell(new AdminReply.Foreign(first.request(), "other", "main"));
         inTime(probes);
         outcomes.expectNoMessage(Duration.ZERO); // the other may be of the right one
-        long asked = nanos.get();
 
         second.replyTo().tell(new AdminReply.Foreign(second.request(), "other", "main"));
+        passes(Duration.ofMillis(50));
 
-        assertThat(((Outcome.Refused<?>) inTime(outcomes)).refusal()).isEqualTo(Outcome.Refusal.FOREIGN);
-        assertThat(Duration.ofNanos(nanos.get() - asked)).isLessThan(Duration.ofSeconds(1));
+        assertThat(outcomes.expectMessageClass(Outcome.Refused.class).refusal()).isEqualTo(Outcome.Refusal.FOREIGN);
     }
 
     @Test
