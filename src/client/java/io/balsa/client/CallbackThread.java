@@ -5,7 +5,6 @@ import io.balsa.client.delivery.Outcome;
 import io.balsa.threads.ClientEnvironment;
 import io.balsa.threads.Log;
 import io.balsa.threads.OwnThreads;
-import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -274,7 +273,7 @@ final class CallbackThread implements Callbacks {
         Stream<CompletableFuture<Void>> subscribers = calls.stream()
                 .filter(call -> call.thread != Thread.currentThread())
                 .map(call -> call.returned);
-        Waits.uninterruptibly(
+        environment.await(
                 CompletableFuture.allOf(Stream.concat(answers, subscribers)
                         .map(CompletionStage::toCompletableFuture)
                         .toArray(CompletableFuture<?>[]::new)),

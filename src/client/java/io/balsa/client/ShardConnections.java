@@ -5,7 +5,6 @@ import io.balsa.config.ClientSettings;
 import io.balsa.model.ShardSet;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
-import io.balsa.threads.Waits;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -178,7 +177,7 @@ final class ShardConnections {
     void close() {
         List<ConnectionRuntime> shards = all().stream().map(Connection::runtime).toList();
         shards.forEach(shard -> shard.requestQueue().beginOrderlyClose());
-        Waits.uninterruptibly(releaseSessions(), SESSION_TIMEOUT);
+        client.environment().await(releaseSessions(), SESSION_TIMEOUT);
         shards.forEach(shard -> shard.abort(shard.closedReason()));
     }
 }

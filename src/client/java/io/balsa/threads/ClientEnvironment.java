@@ -3,6 +3,7 @@ package io.balsa.threads;
 import io.balsa.InternalApi;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,6 +23,11 @@ public interface ClientEnvironment {
     /** Runs a task after a delay, unless the returned future is cancelled first. See {@link TimerThread}. */
     default Future<?> after(Duration delay, Runnable task) {
         return TimerThread.after(delay, task);
+    }
+
+    /** Blocks until a stage has completed, and returns false if the time was over before. See {@link Waits}. */
+    default boolean await(CompletionStage<?> stage, Duration limit) {
+        return Waits.uninterruptibly(stage, limit);
     }
 
     /** Waits until a task of {@link #after} that another thread has begun has returned. */

@@ -6,17 +6,13 @@ import io.balsa.config.ClassPath;
 import io.balsa.config.ClientConfig;
 import io.balsa.config.ClientSettings;
 import io.balsa.config.PekkoSettings;
-import io.balsa.dispatch.ActorLog;
 import io.balsa.model.PeerAddress;
 import io.balsa.protocol.Target;
 import io.balsa.startup.ActorSystemStarter;
 import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.ClientEnvironment;
-import io.balsa.threads.Waits;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -29,8 +25,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 final class ClientSystem implements Transport.Actors {
     private static final String NAME = "client";
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SESSION_TIMEOUT = Duration.ofMillis(500);
 
     @Override
     public Connection open(List<String> nodes, Config settings) {
@@ -70,43 +64,8 @@ final class ClientSystem implements Transport.Actors {
         if (learnsMembers) {
             system.tell(new RaftClient.LearnMembers());
         }
-        return ConnectionRuntime.owning(new Owned(system), requestQueue);
-    }
-
-    /** The transport that ends together with its actor system. */
-    private static final class Owned extends ActorTransport {
-        private final ActorSystem<RaftClient.Command> system;
-
-        Owned(ActorSystem<RaftClient.Command> system) {
-            super(system);
-            this.system = system;
-        }
-
-        /** Tries to close the client's session first. If that fails, the cluster removes the session later. */
-        @Override
-        public void stop() {
-            if (system.whenTerminated().isCompleted()) {
-                return;
-            }
-            OutcomeFuture<Long> left = new OutcomeFuture<>();
-            system.tell(new RaftClient.Leave(left));
-            Waits.uninterruptibly(left, SESSION_TIMEOUT);
-            system.terminate();
-            if (!Waits.uninterruptibly(ended(), STOP_TIMEOUT)) {
-                ActorLog.always(system.log())
-                        .warn("the client's actor system does not stop in time; the client no longer waits for it");
-            }
-        }
-
-        @Override
-        public void abort() {
-            system.terminate();
-        }
-
-        @Override
-        public CompletionStage<?> ended() {
-            return ActorSystemStarter.whenEnded(system);
-        }
+        return OwnedTransport.open(
+                system, requestQueue, system::terminate, ActorSystemStarter.whenEnded(system), system.log());
     }
 
     /** The root actor. It ends the system when the client fails, because a restart would not repair the cause. */

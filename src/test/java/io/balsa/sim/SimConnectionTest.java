@@ -5,6 +5,7 @@ import static io.balsa.sim.cluster.Cluster.S2;
 import static io.balsa.sim.cluster.Cluster.S3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.Applied;
 import io.balsa.client.Connection;
 import io.balsa.client.LogSubscription;
 import io.balsa.config.ClientSettings;
@@ -14,6 +15,7 @@ import io.balsa.coordination.Held;
 import io.balsa.coordination.SharedMap;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.NodeId;
+import io.balsa.protocol.ClientRequest;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.fixture.ClusterEnvironment;
 import io.balsa.sim.server.SimConnection;
@@ -51,6 +53,34 @@ final class SimConnectionTest {
             assertThat(await(log.next(WAIT))).isNotEmpty();
         }
         assertThat(await(client.admin().verify(WAIT)).isSound()).isTrue();
+    }
+
+    @Test
+    void aCloseWaitsForTheLastAnswerAndClosesTheSession() {
+        boot();
+        SimConnection client = connect("program");
+        List<ClientRequest.CloseSession> closed = new ArrayList<>();
+        cluster.onEach(ClientRequest.CloseSession.class, closed::add);
+        CompletionStage<Applied> command = client.connection().submit(new byte[] {'a'});
+
+        assertThat(client.close()).isTrue();
+
+        assertThat(command).isCompleted();
+        assertThat(closed).hasSize(1);
+    }
+
+    @Test
+    void aCloseWithoutAnswersTakesHalfASecondAndLeavesNoStagePending() {
+        boot();
+        SimConnection client = connect("program");
+        cluster.crash(S1, S2, S3);
+        CompletionStage<Applied> command = client.connection().submit(new byte[] {'a'});
+        Duration before = cluster.now();
+
+        assertThat(client.close()).isTrue();
+
+        assertThat(command).isCompletedExceptionally();
+        assertThat(cluster.now().minus(before).toMillis()).isEqualTo(500);
     }
 
     private List<Long> play() {

@@ -180,7 +180,7 @@ final class ScriptedJournals {
     }
 
     void stop() {
-        environment.system().stopActors(process);
+        environment.system().stopActors(process, () -> {});
         run(Duration.ofSeconds(1), () -> false);
         kill();
     }

@@ -137,15 +137,14 @@ public final class ProgramProcess {
         return client.process().pausedUntil();
     }
 
-    /** Ends the program at once, and closes its connection. Runs a check after the last callbacks, and then exits. */
+    /** Ends the program at once, and closes its connection. Runs a check when that has returned, and exits. */
     void close(Runnable check) {
         closed = true;
         Future<?> _ = client.after(Duration.ofMillis(1), () -> {
-            client.close();
-            Future<?> unusedToo = client.after(Duration.ofNanos(1), () -> {
+            if (client.close()) {
                 check.run();
                 kill();
-            });
+            }
         });
     }
 

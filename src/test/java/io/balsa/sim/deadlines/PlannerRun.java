@@ -205,7 +205,6 @@ final class PlannerRun {
                 .as("a waiter without one")
                 .contains(CutShort.DISCONNECTED);
         program.close();
-        environment.runtime().drain();
         assertThat(alive).as("a waiter whose client is closed").isCompletedExceptionally();
         repeat("the readers have all", this::hasReadLast);
     }

@@ -160,16 +160,15 @@ final class SetProgram {
         process.kill();
     }
 
-    /** Closes the connection as soon as the process runs. No time may pass before all its stages have completed. */
+    /** Closes the connection as soon as the process runs. No stage may be pending when that returns. */
     void close() {
         later(0, () -> {
             isClosed = true;
             mayFail = true;
-            process.close();
-            runtime.after(0, () -> {
+            if (process.close()) {
                 assertThat(openCalls()).as("the stages of %s after close", id).isEmpty();
                 kill();
-            });
+            }
         });
     }
 }

@@ -247,7 +247,7 @@ public final class SimRuntime {
     public void runFor(Duration span) {
         long end = now + span.toNanos();
         runUntil(() -> false, span);
-        now = end;
+        now = Math.max(now, end); // a task that blocks may have run the simulation beyond the end
     }
 
     /**

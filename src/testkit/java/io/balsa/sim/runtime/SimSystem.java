@@ -62,7 +62,7 @@ public final class SimSystem {
     private static final ThreadLocal<SimSystem> OF_THREAD = ThreadLocal.withInitial(SimSystem::new);
 
     private final SimRuntime runtime = SimRuntime.current();
-    private final ActorSystem<Consumer<ActorContext<?>>> system;
+    private final ActorSystem<Action> system;
     private final List<TopActor> topActors = new ArrayList<>();
     private long boots;
 
@@ -79,10 +79,13 @@ public final class SimSystem {
         runtime.drain();
     }
 
+    /** What the guardian does for the run. */
+    private interface Action extends Consumer<ActorContext<Action>> {}
+
     private record TopActor(SimProcess process, ActorRef<?>[] ref) {}
 
-    private static Behavior<Consumer<ActorContext<?>>> guardian(ActorContext<Consumer<ActorContext<?>>> context) {
-        return BehaviorBuilder.<Consumer<ActorContext<?>>>create()
+    private static Behavior<Action> guardian(ActorContext<Action> context) {
+        return BehaviorBuilder.<Action>create()
                 .onAnyMessage(action -> {
                     action.accept(context);
                     return Behaviors.same();
@@ -92,7 +95,7 @@ public final class SimSystem {
     }
 
     /** An actor that the run did not stop has ended by itself. In production its process would end with it. */
-    private static Behavior<Consumer<ActorContext<?>>> ended(Terminated end) {
+    private static Behavior<Action> ended(Terminated end) {
         Throwable cause = end instanceof ChildFailed failed ? failed.getCause() : null;
         SimProcess.of(end.getRef().path()).ended(cause);
         return Behaviors.same();
@@ -140,12 +143,13 @@ public final class SimSystem {
         });
     }
 
-    /** Stops the actors of a process, whose other tasks go on. */
-    public void stopActors(SimProcess process) {
+    /** Stops the actors of a process, whose other tasks go on, and runs an action when they have stopped. */
+    public void stopActors(SimProcess process, Runnable stopped) {
         topActors.stream()
                 .filter(topActor -> topActor.process() == process)
                 .forEach(topActor -> system.tell(context -> {
                     context.unwatch(topActor.ref()[0]);
+                    context.watchWith(topActor.ref()[0], _ -> stopped.run());
                     context.stop(topActor.ref()[0]);
                 }));
         topActors.removeIf(topActor -> topActor.process() == process);

@@ -1,8 +1,8 @@
 package io.balsa.sim.server;
 
 import io.balsa.InternalApi;
-import io.balsa.client.ActorTransport;
 import io.balsa.client.Connection;
+import io.balsa.client.OwnedTransport;
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
 import io.balsa.client.dialer.Dialer;
@@ -13,15 +13,19 @@ import io.balsa.threads.ClientEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 
 /**
  * A simulated process with the real {@link Connection}. Its timers and callbacks are tasks of that process: they follow
- * its clock, wait while it is paused, and never run after it is killed. Only methods that do not block may be called.
+ * its clock, wait while it is paused, and never run after it is killed. Of the methods that block, only {@link #close}
+ * may be called.
  */
 @InternalApi
 public final class SimConnection implements ClientEnvironment {
@@ -31,8 +35,8 @@ public final class SimConnection implements ClientEnvironment {
     private final SimEnvironment environment;
     private final SimRuntime runtime;
     private final Random random;
-    private final RequestQueue queue;
     private final SimProcess process;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     /** Null until the client runs. */
     private Connection connection;
@@ -53,11 +57,12 @@ public final class SimConnection implements ClientEnvironment {
         this.environment = environment;
         this.runtime = environment.runtime();
         this.random = new Random(environment.random().nextLong());
-        this.queue = new RequestQueue(settings, this);
+        RequestQueue queue = new RequestQueue(settings, this);
         RaftClient.Setup setup =
                 new RaftClient.Setup(SimEnvironment.TARGET, addresses, settings, this::nanos, dialer, 0);
         this.process = environment.system().boot(name, itself -> RaftClient.create(setup, queue), client -> {
-            connection = ActorTransport.connection(client, queue).runtime().forProgram();
+            Logger log = environment.system().actors().log();
+            connection = OwnedTransport.open(client, queue, this::stopActors, stopped, log);
             execute(() -> main.accept(connection));
         });
     }
@@ -79,12 +84,45 @@ public final class SimConnection implements ClientEnvironment {
         environment.system().kill(process);
     }
 
-    /** Does what {@link Connection#close} does after its waits. The stages fail in the next tasks of the process. */
-    public void close() {
-        queue.beginOrderlyClose();
-        environment.system().stopActors(process);
-        connection.runtime().endRequests();
+    /** Calls {@link Connection#close}, and returns false if the process was killed in it. */
+    public boolean close() {
+        try {
+            connection.close();
+            return true;
+        } catch (Killed _) {
+            return false;
+        }
     }
+
+    /** Leaves the code that was blocked when its process was killed. */
+    private static final class Killed extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private void stopActors() {
+        environment.system().stopActors(process, () -> stopped.complete(null));
+    }
+
+    /**
+     * Runs the rest of the simulation inside this call, because there is no other thread. So the code that drives the
+     * run, and any task that has blocked before, go on only after it.
+     */
+    @Override
+    public boolean await(CompletionStage<?> stage, Duration limit) {
+        CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+        Future<?> timeout = after(limit, () -> inTime.complete(false));
+        stage.whenComplete((_, _) -> execute(() -> inTime.complete(true)));
+        runtime.runUntil(() -> inTime.isDone() || !process.isUp(), Duration.ofNanos(ENDLESS));
+        timeout.cancel(false);
+        if (!process.isUp()) {
+            throw new Killed();
+        }
+        return inTime.join();
+    }
+
+    /** No timer runs beside the caller. */
+    @Override
+    public void awaitTimer(Duration limit) {}
 
     @Override
     public long nanos() {
