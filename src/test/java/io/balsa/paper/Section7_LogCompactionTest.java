@@ -11,9 +11,13 @@ import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.sim.cluster.Cluster;
 import io.balsa.sim.cluster.SnapshotScenarios;
+import io.balsa.sim.network.NetworkConditions;
+import io.balsa.sim.network.SimNetwork;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +124,23 @@ final class Section7_LogCompactionTest {
         assertThat(cluster.term(S1)).isEqualTo(term);
         cluster.expect(S1).leads();
         cluster.expect(S3).follows(S1);
+    }
+
+    /** A leader keeps its majority although one server of it answers nothing but the chunks of a snapshot. */
+    @Test
+    void anAnswerToAChunkCountsAsHeard() {
+        Cluster cluster = SnapshotScenarios.cluster(5 * EVERY, S1, S2, S3);
+        cluster.elect(S1).settle().crash(S3);
+        write(cluster, 300);
+        cluster.restart(S3).until(() -> cluster.messageChecks().chunks() > 0, "the transfer begins");
+        SimNetwork network = cluster.crash(S2).environment().network();
+        network.use(new NetworkConditions(0, 0, Duration.ofMillis(50), Duration.ZERO, 0, Duration.ZERO));
+        network.rule(sent -> Optional.of(sent.message()).filter(any -> !(any instanceof AppendEntries.Response)));
+
+        cluster.runFor(Duration.ofMillis(1_200));
+
+        assertThat(cluster.messageChecks().installed()).as("finished transfers").isZero();
+        cluster.expect(S1).leads();
     }
 
     /** A leader that probes never names an entry before the beginning of its log. */

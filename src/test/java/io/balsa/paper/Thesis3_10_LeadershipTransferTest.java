@@ -70,6 +70,30 @@ final class Thesis3_10_LeadershipTransferTest {
         cluster.settle().expect(S1).committed(words.toArray(String[]::new));
     }
 
+    /** Under steady writes, each catch-up round of the target takes as long as its syncs. */
+    @Test
+    void aTargetWithASlowDiskCatchesUpUnderSteadyWrites() {
+        Cluster cluster = Cluster.of(S1, S2, S3).elect(S1).settle();
+        writeSteadily(cluster, 100); // the first syncs of a term would make the link to S3 look slow too
+        long eachSync = Duration.ofMillis(200).toNanos();
+        cluster.safety().alsoCheck(() -> cluster.server(S3).diskFaults().hang(eachSync));
+        writeSteadily(cluster, 100);
+        assertThat(cluster.server(S1).leadership().matchIndex(S3).orElseThrow()).isLessThan(cluster.lastIndex(S1) - 5);
+
+        long transfer = cluster.members().transfer(S3);
+        writeSteadily(cluster, 150);
+
+        cluster.expect(S3).leads();
+        assertThat(cluster.members().awaitTransfer(transfer).refusal()).isEmpty();
+    }
+
+    private static void writeSteadily(Cluster cluster, int commands) {
+        for (int i = 0; i < commands; i++) {
+            cluster.submitTo(S1, "at " + cluster.now());
+            cluster.runFor(Duration.ofMillis(20));
+        }
+    }
+
     private static void transferSomewhere(Cluster cluster, SplittableRandom random) {
         NodeId leader = cluster.leader();
         NodeId target = random.nextBoolean() ? next(leader) : next(next(leader));

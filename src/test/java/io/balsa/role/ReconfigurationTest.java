@@ -15,6 +15,7 @@ import io.balsa.model.NodeId;
 import io.balsa.model.Payload;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest.ChangeMembers;
+import io.balsa.protocol.AdminRequest.Transfer;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Hellos;
 import io.balsa.protocol.InstallSnapshot;
@@ -27,6 +28,7 @@ import io.balsa.protocol.TimeoutNow;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.AdminReply.MembersChanged;
 import io.balsa.protocol.reply.AdminReply.MembersChanged.Refusal;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -280,6 +282,27 @@ final class ReconfigurationTest {
         server.tell(new RequestVote.Response(voiceOf(N2), term + 1, false));
         MembersChanged lost = answer();
         assertThat(lost.refusal()).contains(Refusal.LEADERSHIP_LOST);
+    }
+
+    /** A leader that hands over appends nothing, so the new configuration does not follow the committed joint one. */
+    @Test
+    void aLeaderMayEndInTheMiddleOfAChange() {
+        server.close();
+        server = new ServerHarness(5);
+        lead();
+        List.of(N2, N3).forEach(peer -> follow(peer, 2));
+        tell(remove(1, "n5"));
+        follow(N2, 3);
+        tell(new Transfer(TARGET, 2, server.kit().<AdminReply>createTestProbe().ref(), Optional.of("n2")));
+        server.expect(N2, TimeoutNow.class);
+        follow(N3, 3);
+        assertThat(server.status().commitIndex()).isEqualTo(3);
+        assertThat(server.status().last().index()).isEqualTo(3);
+
+        tell(ServerHarness.heartbeat(N2, term + 1, EntryId.NONE));
+
+        assertThat(answer().refusal()).contains(Refusal.LEADERSHIP_LOST);
+        assertThat(server.role()).isEqualTo(Follower.NAME);
     }
 
     @Test

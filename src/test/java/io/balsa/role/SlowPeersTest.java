@@ -21,6 +21,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One server among three whose peers, or whose own process, are slow. The configured timeout is 500 to 600 ms. */
 final class SlowPeersTest {
@@ -83,16 +85,19 @@ final class SlowPeersTest {
         assertThat(timeUntil(PreCandidate.NAME)).isBetween(3_600, 4_600);
     }
 
-    /** The other process may also be a mistake beside the real leader, so the leader's delay is still allowed for. */
+    /**
+     * The other process may also be a mistake beside the real leader, so the leader's delay is still allowed for.
+     * Silence alone would end the wait after 2.4 s.
+     */
     @Test
     void aFollowerWaitsLessForASlowLeaderWhoseNameComesWithAnotherFolder() {
         heartbeat();
-        announce(2_000);
+        announce(1_000);
         server.silence(N2);
         Sender emptied = new Sender("test", "main", N2, ServerHarness.N1, 4711, 0);
         server.tell(Hellos.from(emptied, "pekko://raft@127.0.0.1:7999/user/raft"));
 
-        assertThat(timeUntil(PreCandidate.NAME)).isBetween(2_000, 3_500);
+        assertThat(timeUntil(PreCandidate.NAME)).isBetween(1_700, 2_000);
     }
 
     @Test
@@ -115,13 +120,39 @@ final class SlowPeersTest {
         assertThat(timeUntil(Follower.NAME)).isBetween(300, 600);
     }
 
-    @Test
-    void ticksThatHaveQueuedUpInAPauseAreOneHeartbeat() {
+    /** Each tick sends a request, but together they count as one heartbeat that has had no answer. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30})
+    void ticksThatHaveQueuedUpInAPauseAreOneHeartbeat(int ticks) {
         server.lead();
+        server.received(N2);
         server.pause(3_000);
-        IntStream.range(0, 30).forEach(i -> server.tell(Local.Tick.HEARTBEAT));
+        IntStream.range(0, ticks).forEach(i -> server.tell(Local.Tick.HEARTBEAT));
+        assertThat(heartbeatsTo(N2)).isEqualTo(ticks);
 
-        assertThat(server.role()).isEqualTo(Leader.NAME);
+        timeUntil(Follower.NAME);
+
+        assertThat(heartbeatsTo(N2)).as("before it steps down").isEqualTo(2);
+    }
+
+    /** A round trip to n2 has taken 600 ms once. The delay that protects a leader would last for many seconds. */
+    @Test
+    void withoutALeaderTimeoutsShrinkQuickly() {
+        greet(N2, new Hello.Stamp(0, 0, 300, Hello.Stamp.NO_ECHO, 0, 0));
+        server.pause(600);
+        greet(N2, new Hello.Stamp(0, 300, 300, 0, 0, 0));
+        List<Integer> askedAt = new ArrayList<>();
+
+        for (int now = 700; now <= 6_000; now += 100) {
+            server.pass(100);
+            greet(N2, new Hello.Stamp(0, now, 300, now, 0, 0));
+            if (server.received(N2).stream().anyMatch(PreVote.Request.class::isInstance)) {
+                askedAt.add(now);
+            }
+        }
+
+        assertThat(askedAt.getFirst()).as("the running timer shrinks too").isLessThan(1_600);
+        assertThat(askedAt).filteredOn(at -> at > 3_000).hasSizeGreaterThanOrEqualTo(5);
     }
 
     /** A round trip to n2 takes 600 ms. The greetings of n3 are punctual, but echo none of this server. */
@@ -192,6 +223,12 @@ final class SlowPeersTest {
         server.pause(delayMillis);
         greet(N2, new Hello.Stamp(0, 0, 0, 0, 0, 0));
         IntStream.range(0, 25).forEach(i -> server.measures().timers().fired(0, isShortOfCpu ? 50_000_000 : 0));
+    }
+
+    private long heartbeatsTo(NodeId peer) {
+        return server.received(peer).stream()
+                .filter(AppendEntries.Request.class::isInstance)
+                .count();
     }
 
     private void readUnderLease() {

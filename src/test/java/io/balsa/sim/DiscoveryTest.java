@@ -14,10 +14,14 @@ import io.balsa.model.AddressPattern;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Members;
 import io.balsa.protocol.PreVote;
+import io.balsa.protocol.RequestVote;
 import io.balsa.sim.cluster.Cluster;
+import io.balsa.sim.network.NetworkConditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +41,25 @@ final class DiscoveryTest {
         assertThat(servers.inspect(S1).configuration().storageIds()).containsOnlyKeys(ids(1, 3));
 
         servers.cluster().crash(S1, S2, S3).restart(S2, S3).awaitLeader();
+    }
+
+    /** The first election needs the votes of all founders, so a second candidate would spoil it. */
+    @Test
+    void foundersThatAskAtOnceLeaveTheElectionToTheFirstName() {
+        NumberedServers servers = NumberedServers.checked(1, 3).start(ids(1, 3), 3, false);
+        Set<NodeId> asking = new TreeSet<>();
+        Set<NodeId> candidates = new TreeSet<>();
+        Cluster cluster = servers.cluster()
+                .onEach(PreVote.Request.class, request -> asking.add(request.from()))
+                .onEach(RequestVote.Request.class, request -> candidates.add(request.from()));
+        cluster.environment()
+                .network()
+                .use(new NetworkConditions(0, 0, Duration.ofSeconds(1), Duration.ZERO, 0, Duration.ZERO));
+
+        servers.awaitVoters(ids(1, 3));
+
+        assertThat(asking).containsExactly(S1, S2, S3);
+        assertThat(candidates).containsExactly(S1);
     }
 
     /** The greetings have shown all founders. Then one falls silent before it has voted. */

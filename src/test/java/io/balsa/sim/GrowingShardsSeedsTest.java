@@ -20,7 +20,10 @@ import org.junit.jupiter.api.TestFactory;
  */
 @Tag("long")
 final class GrowingShardsSeedsTest {
-    private final Set<Situation> missed = EnumSet.allOf(Situation.class);
+    /** Few seeds reach this situation, so it has one of its own. */
+    private static final Situation RARE = Situation.LEADERSHIP_RIGHT_AFTER_A_DEAF_RESTART;
+
+    private final Set<Situation> missed = EnumSet.complementOf(EnumSet.of(RARE));
 
     @TestFactory
     Stream<DynamicTest> writesGoOnAndTheQuotaHolds() {
@@ -36,21 +39,9 @@ final class GrowingShardsSeedsTest {
                 .isEmpty();
     }
 
-    /** In this seed, shards of one node grow on both sides of a split. */
-    @Test
-    void theSidesOfASplitShareTheRoom() {
-        GrowingShards.play(9);
-    }
-
     /** In this seed, a node has restarted while it was deaf, and leads a shard as soon as it hears again. */
     @Test
     void aNodeThatIsBackRefusesNothingByItsOldKnowledge() {
-        GrowingShards.play(11);
-    }
-
-    /** In this seed, some commands of each burst get through for three seconds before the limit rises. */
-    @Test
-    void aWaitInWhichTheShardGrowsIsNotInVain() {
-        GrowingShards.play(28);
+        assertThat(GrowingShards.play(11)).contains(RARE);
     }
 }

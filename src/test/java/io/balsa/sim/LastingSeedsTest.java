@@ -9,7 +9,6 @@ import io.balsa.sim.plan.RunPlan;
 import io.balsa.sim.runtime.EventCounts;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,15 +44,5 @@ final class LastingSeedsTest {
                         "hastenedHeartbeats"))
                 .allSatisfy(name -> assertThat(total.get(name)).as(name).isPositive());
         assertThat(total.get("noneElectable")).isZero();
-    }
-
-    /** Rival founders, a one-way link, ticks that queue up under a quota, split votes, transfers with slow disks. */
-    @Test
-    void seedsThatHaveFoundABug() {
-        assertThat(LongStream.of(83, 112, 200, 252, 888, 1342))
-                .allSatisfy(seed -> assertThat(Seeds.run(RunPlan.of(seed, FaultProfile.LASTING))
-                                .counts()
-                                .get("reads"))
-                        .isPositive());
     }
 }

@@ -37,7 +37,7 @@
  *
  * <p>Tests of a certain situation need no seed: they control a {@code Cluster}, or send messages to a {@code
  * SingleServer}. An {@code Incident} has wrong replicas, poison commands, quotas or restores under the faults of a
- * seed. Seeds that have found a bug are kept in {@code KeptSeedsTest}.
+ * seed. A bug that a seed has found gets a test without one, because seeds change with the simulator.
  *
  * <p>The packages {@code faults} and {@code checks} say how to add a fault or a property.
  *

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -75,6 +76,9 @@ public final class GrowingShards {
 
     private boolean hasRestarted;
 
+    /** The node that has restarted while no other node could reach it. */
+    private Optional<ShardedNode> restartedDeaf = Optional.empty();
+
     private enum Fault {
         DEAF_NODE(Situation.GROWTH_BESIDE_A_DEAF_NODE),
         SPLIT(Situation.GROWTH_ON_BOTH_SIDES_OF_A_SPLIT),
@@ -111,7 +115,8 @@ public final class GrowingShards {
         GROWTH_AFTER_A_RESTART_IN_A_FAULT,
         REFUSAL_FOR_A_FULL_NODE,
         REFUSAL_FOR_WITHHELD_ROOM,
-        GROWTH_INTO_WITHHELD_ROOM_AFTER_HEALING
+        GROWTH_INTO_WITHHELD_ROOM_AFTER_HEALING,
+        LEADERSHIP_RIGHT_AFTER_A_DEAF_RESTART
     }
 
     private GrowingShards(long seed, int nodes) {
@@ -203,16 +208,25 @@ public final class GrowingShards {
     private void growAfterHealing() {
         List<String> heldBack = growing.stream().filter(this::wasHeldBack).toList();
         Map<String, Long> before = sizes();
+        boolean hasLed = leadsAfterDeafRestart();
         network.heal();
         cluster.nodes().forEach(node -> node.drop(any -> false));
         stuck = List.of();
-        grow(ROUNDS_TO_HEAL, COMMANDS_IN_ROUND);
+        grow(1, COMMANDS_IN_ROUND);
+        note(Situation.LEADERSHIP_RIGHT_AFTER_A_DEAF_RESTART, !hasLed && leadsAfterDeafRestart());
+        grow(ROUNDS_TO_HEAL - 1, COMMANDS_IN_ROUND);
         replaceSetBack();
         parts = 1;
         refused.clear();
         growing.forEach(group -> cluster.refusals(group).clear());
         requireGrowth();
         note(Situation.GROWTH_INTO_WITHHELD_ROOM_AFTER_HEALING, !Collections.disjoint(heldBack, grownSince(before)));
+    }
+
+    private boolean leadsAfterDeafRestart() {
+        return restartedDeaf.stream()
+                .flatMap(node -> node.shards().led().stream())
+                .anyMatch(report -> growing.contains(report.group()));
     }
 
     private void replaceSetBack() {
@@ -317,6 +331,11 @@ public final class GrowingShards {
         node.kill();
         node.boot();
         hasRestarted = true;
+        restartedDeaf = Optional.of(node).filter(_ -> isDeaf(node.id()));
+    }
+
+    private boolean isDeaf(NodeId node) {
+        return all.stream().allMatch(other -> other.equals(node) || network.isCut(new SimRoute(other, node)));
     }
 
     private void cut(Fault fault) {
