@@ -172,10 +172,6 @@ public final class Entries implements Iterable<LogEntry> {
         return last;
     }
 
-    public boolean contains(long index) {
-        return !isEmpty() && index >= first().index() && index <= last().index();
-    }
-
     /** The id of the entry at {@code index}, which must be in the block. */
     public EntryId id(long index) {
         return idAt(slot(index));

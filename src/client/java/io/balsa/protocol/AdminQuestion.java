@@ -26,7 +26,7 @@ public sealed interface AdminQuestion {
 
     /**
      * Returns whether it changes nothing, so that the client may send it again. Any other question is sent once, and
-     * without an answer its outcome is unknown. Clients up to version 1.0.0 repeat every question under its number.
+     * without an answer its outcome is unknown.
      */
     default boolean isRepeatable() {
         return !isPrivileged();

@@ -20,8 +20,7 @@ public final class AppendEntries {
      * @param leaderCommit the leader's {@code commitIndex}
      * @param round the leader's newest confirmation round in this term. A follower that has not answered this round yet
      *     answers at once, without waiting for its disk (§8, ReadIndex; check-quorum).
-     * @param noLease true if no lease rests on this round, so that the follower need not promise to withhold its vote;
-     *     versions before 1.2.0 do not send it
+     * @param noLease true if no lease rests on this round, so that the follower need not promise to withhold its vote
      */
     public record Request(
             Sender sender,
@@ -32,11 +31,6 @@ public final class AppendEntries {
             long round,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> noLease)
             implements Rpc.Request {
-
-        /** A request that asks for the promise. */
-        public Request(Sender sender, long term, EntryId previous, byte[] block, long leaderCommit, long round) {
-            this(sender, term, previous, block, leaderCommit, round, Optional.empty());
-        }
 
         public boolean asksForPromise() {
             return !noLease.orElse(false);

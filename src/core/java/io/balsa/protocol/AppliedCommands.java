@@ -25,7 +25,7 @@ import java.util.TreeMap;
 @InternalApi
 public record AppliedCommands(
         long generation, List<String> names, boolean isTyped, long first, long last, NavigableMap<Long, Long> ignored) {
-    /** No state machine can have this name, so a node of an older version answers that it has no such machine. */
+    /** No state machine can have this name, so it marks this query. */
     private static final byte[] ADDRESS = MachineAddress.put("-applied", new byte[0]);
 
     /** The letters "bAC" and the version of the format. */
@@ -71,13 +71,9 @@ public record AppliedCommands(
                 .end();
     }
 
-    /** Returns nothing for the reply of a node that does not know the query. */
-    public static Optional<AppliedCommands> decode(byte[] reply) {
-        try {
-            return Optional.of(ByteReader.decode(reply, IllegalArgumentException::new, AppliedCommands::read));
-        } catch (IllegalArgumentException other) {
-            return Optional.empty();
-        }
+    /** @throws IllegalArgumentException when it is the reply to another query */
+    public static AppliedCommands decode(byte[] reply) {
+        return ByteReader.decode(reply, IllegalArgumentException::new, AppliedCommands::read);
     }
 
     private static AppliedCommands read(ByteReader<IllegalArgumentException> in) {

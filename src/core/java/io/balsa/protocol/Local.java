@@ -166,10 +166,6 @@ public sealed interface Local extends RaftMessage {
      */
     record PurgeStep(long run, long index, Optional<String> obstacle) implements Finding {
 
-        public static PurgeStep done(long run, long index) {
-            return new PurgeStep(run, index, Optional.empty());
-        }
-
         public static PurgeStep failed(long run, String obstacle) {
             return new PurgeStep(run, 0, Optional.of(obstacle));
         }

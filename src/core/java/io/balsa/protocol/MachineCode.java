@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record MachineCode(List<String> machines, List<MachineVersion> versions, List<Schema> schemas) {
     /**
      * @param hash of the records of this version, and of how they are written
-     * @param routingKeys the hash of their routing keys; empty in the main group, and from a node before 1.3.0
+     * @param routingKeys the hash of their routing keys; empty in the main group
      */
     public record Schema(
             String machine,

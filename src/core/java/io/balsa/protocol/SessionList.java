@@ -28,10 +28,7 @@ public record SessionList(List<Row> sessions, boolean more) {
     /** Size in bytes from which on a page gets no further row. */
     public static final int MAX_BYTES = 48 * 1024;
 
-    /**
-     * The address of this query, with a name that no machine can have. So a node of an older version answers that it
-     * has no such machine.
-     */
+    /** The address of this query, with a name that no machine can have. */
     private static final byte[] ADDRESS = MachineAddress.put("-sessions", new byte[0]);
 
     /** The letters "bSL" and the version of the format. */
@@ -137,18 +134,18 @@ public record SessionList(List<Row> sessions, boolean more) {
         return bytes.toByteArray();
     }
 
-    /** Decodes an answer; empty if it is something else, because the node is of an older version. */
-    public static Optional<SessionList> decode(byte[] answer) {
+    /** @throws IllegalArgumentException when it is the answer to another query */
+    public static SessionList decode(byte[] answer) {
         ByteBuffer in = ByteBuffer.wrap(answer);
         if (answer.length <= Integer.BYTES || in.getInt() != MAGIC) {
-            return Optional.empty();
+            throw new IllegalArgumentException("the answer to another query");
         }
         boolean more = in.get() != 0;
         List<Row> rows = new ArrayList<>();
         while (in.hasRemaining()) {
             rows.add(new Row(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), readHoldings(in)));
         }
-        return Optional.of(new SessionList(rows, more));
+        return new SessionList(rows, more);
     }
 
     private static void write(Row row, DataOutputStream out) throws IOException {

@@ -25,7 +25,7 @@ import java.util.function.BinaryOperator;
  * @param alarms the names of its critical alarms
  * @param replaying true while it applies the entries of earlier terms, so that its sizes may be too small
  * @param obstacle why its move cannot go on without an operator, with the next step
- * @param version of its main state machine; nodes before 1.3.0 do not send it
+ * @param version of its main state machine
  */
 @InternalApi
 public record ShardReport(

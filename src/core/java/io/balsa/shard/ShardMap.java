@@ -122,7 +122,7 @@ public record ShardMap(
         return zones;
     }
 
-    /** Returns the code of all members that declare a set; empty while one is silent or too old to say. */
+    /** Returns the code of all members that declare a set; empty while one is silent. */
     Optional<List<MachineCode>> codeOfAll(ShardSet set) {
         List<Optional<MachineCode>> all = declared.keySet().stream()
                 .filter(node -> declared.get(node).sets().contains(set))

@@ -10,7 +10,6 @@ import io.balsa.tls.keys.ReloadedFiles;
 import io.balsa.tls.keys.SecretHolder;
 import io.balsa.tls.keys.SecretTrustManager;
 import io.balsa.tls.keys.TlsSettings;
-import io.balsa.tls.keys.UnusableFileException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Comparator;
@@ -39,15 +38,6 @@ public final class Credentials {
     private Ready ready;
 
     private record Ready(KeyFiles files, SSLContext context) {}
-
-    /**
-     * Reads files that nothing else shares.
-     *
-     * @throws UnusableFileException when one of the files cannot be used
-     */
-    public Credentials(TlsSettings settings, RateLimitedLogger refusals) {
-        this(files(settings, Optional.empty(), SecretHolder.client()), refusals);
-    }
 
     /** Each instance has its own TLS sessions, so that none of HTTP is resumed at the port for nodes. */
     public Credentials(ReloadedFiles<KeyFiles> files, RateLimitedLogger refusals) {

@@ -85,8 +85,7 @@ final class GroupCommands {
     }
 
     private synchronized List<Entry> onAnswer(Applied reply) {
-        AppliedCommands answer = AppliedCommands.decode(reply.reply())
-                .orElseThrow(() -> refused("the leader does not serve subscribers: upgrade all nodes"));
+        AppliedCommands answer = AppliedCommands.decode(reply.reply());
         requireMachine(answer);
         long newest =
                 unchecked.isEmpty() ? reached.position() : unchecked.getLast().index();

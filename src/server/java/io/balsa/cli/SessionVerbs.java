@@ -69,8 +69,7 @@ final class SessionVerbs {
         Optional<SessionList.Query> next = Optional.of(new SessionList.Query(0, lock));
         while (next.isPresent()) {
             byte[] answer = await(client.cluster().query(next.get().encode(), Freshness.of(Consistency.LINEARIZABLE)));
-            SessionList page = SessionList.decode(answer)
-                    .orElseThrow(() -> Failure.usage("the leader cannot list sessions", "upgrade all nodes"));
+            SessionList page = SessionList.decode(answer);
             rows.addAll(page.sessions());
             next = page.next(next.get());
         }

@@ -61,7 +61,7 @@ final class BackupSenderTest {
     private final Storage storage =
             Storage.open(disk, new StorageOptions("demo", "main", NodeId.of("node-1"), true, 4096, 64 << 10, () -> 1));
     private final SimDisk shelf = new SimDisk();
-    private final Backup backup = new Backup(shelf, "backup");
+    private final Backup backup = new Backup(shelf, "backup", "backup.tmp");
     private final TestProbe<AdminReply> operator = KIT.createTestProbe();
     private final ActorRef<LogRead> reader = KIT.spawn(LogReader.create(storage, Sessions::copyWithoutReplies));
 

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Thesis §6.4: processing read-only queries more efficiently. */
@@ -82,7 +83,7 @@ final class Thesis6_4_ReadsTest {
     void aRefusalOfAnOlderRequestConfirmsNoRound() {
         AppendEntries.Request old = heartbeat(S2, 6);
         AppendEntries.Request late = new AppendEntries.Request(
-                old.sender(), old.term(), old.previous(), old.block(), old.leaderCommit(), 60);
+                old.sender(), old.term(), old.previous(), old.block(), old.leaderCommit(), 60, Optional.empty());
 
         AppendEntries.Response refusal =
                 SingleServer.among(S2, S3).hears(heartbeat(S2, 7)).answers(late);

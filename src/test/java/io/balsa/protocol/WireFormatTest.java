@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -112,7 +113,7 @@ final class WireFormatTest {
 
     private static AppendEntries.Request append(int bytes) {
         Sender sender = new Sender("c", "main", NodeId.of("n1"), NodeId.of("n2"), 1, 0);
-        return new AppendEntries.Request(sender, 3, LAST, new byte[bytes], 7, 1);
+        return new AppendEntries.Request(sender, 3, LAST, new byte[bytes], 7, 1, Optional.empty());
     }
 
     private static MessageSerializer serializer(ActorTestKit kit) {

@@ -63,7 +63,7 @@ final class FileFormatsTest {
         }
         SimDisk shelf = new SimDisk();
         try (FolderCheck source = FolderCheck.of(young)) {
-            new Backup(shelf, "backup").save(source);
+            new Backup(shelf, "backup", "backup.tmp").save(source);
         }
         String snapshot = "snapshot/00000000000000000009-00000000000000000003.snapshot";
         String folders = "Identity.FORMAT_VERSION";
@@ -101,7 +101,7 @@ final class FileFormatsTest {
 
     private static void read(SimDisk folder) {
         if (folder.exists("backup")) {
-            new Backup(folder, "backup").read(entries -> {});
+            new Backup(folder, "backup", "backup.tmp").read(entries -> {});
             return;
         }
         try (FolderCheck check = FolderCheck.of(folder)) {

@@ -44,7 +44,7 @@ final class ClientAdmissionTest {
     @BeforeEach
     void follow() {
         byte[] block = append(N2, 3, EntryId.NONE, 1, 1, 3, 3).block();
-        server.tell(new AppendEntries.Request(PEER, 3, EntryId.NONE, block, 2, 1));
+        server.tell(new AppendEntries.Request(PEER, 3, EntryId.NONE, block, 2, 1, Optional.empty()));
         server.awaitApplied(2);
     }
 

@@ -23,6 +23,7 @@ import io.balsa.protocol.PreVote;
 import io.balsa.protocol.RequestVote;
 import io.balsa.protocol.TimeoutNow;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -322,6 +323,6 @@ final class ElectionTest {
         voters.removeAll(List.of(others));
         Payload payload = new Payload.Reconfigure(new Configuration(members, voters, new TreeSet<>()));
         Entries entries = Entries.of(List.of(new LogEntry(new EntryId(1, 1), 0, payload)));
-        return new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, entries.toByteArray(), 0, 1);
+        return new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, entries.toByteArray(), 0, 1, Optional.empty());
     }
 }

@@ -157,7 +157,7 @@ final class ExhaustivenessTest {
                 new Local.StoreDamaged(-1, new IllegalStateException("of a state that was replaced")),
                 new Local.SnapshotDamaged("a file"),
                 new Local.StateUnreadable("bank"),
-                Local.PurgeStep.done(-1, 0),
+                new Local.PurgeStep(-1, 0, Optional.empty()),
                 new Local.StoreFull(false));
     }
 

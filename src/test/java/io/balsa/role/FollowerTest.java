@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -103,7 +104,7 @@ final class FollowerTest {
     void commitsNoFurtherThanWhatTheRequestCovers() {
         server.tell(append(N2, 1, EntryId.NONE, 1, 1, 1));
         awaitMatch(N2, 3);
-        server.tell(new AppendEntries.Request(voiceOf(N3), 2, new EntryId(1, 1), new byte[0], 3, 1));
+        server.tell(new AppendEntries.Request(voiceOf(N3), 2, new EntryId(1, 1), new byte[0], 3, 1, Optional.empty()));
         assertThat(server.status().commitIndex()).isEqualTo(1);
     }
 
@@ -126,14 +127,14 @@ final class FollowerTest {
     @Test
     void ignoresServersOfAnotherClusterOrWithAnotherDisk() {
         Sender foreign = new Sender("other", "main", N2, ServerHarness.N1, N2.hashCode(), 0);
-        server.tell(new AppendEntries.Request(foreign, 9, EntryId.NONE, new byte[0], 0, 1));
+        server.tell(new AppendEntries.Request(foreign, 9, EntryId.NONE, new byte[0], 0, 1, Optional.empty()));
         Sender wiped = new Sender("test", "main", N2, ServerHarness.N1, 12345, 0);
         server.tell(new RequestVote.Request(wiped, 9, EntryId.NONE, true));
         server.tell(new AppendEntries.Response(wiped, 9, 0, false, EntryId.NONE, 0, EntryId.NONE));
         Sender mistaken = new Sender("test", "main", N2, N3, N2.hashCode(), 0);
-        server.tell(new AppendEntries.Request(mistaken, 9, EntryId.NONE, new byte[0], 0, 1));
+        server.tell(new AppendEntries.Request(mistaken, 9, EntryId.NONE, new byte[0], 0, 1, Optional.empty()));
         Sender unknown = new Sender("test", "main", NodeId.of("x"), ServerHarness.N1, 1, 0);
-        server.tell(new AppendEntries.Request(unknown, 9, EntryId.NONE, new byte[0], 0, 1));
+        server.tell(new AppendEntries.Request(unknown, 9, EntryId.NONE, new byte[0], 0, 1, Optional.empty()));
         assertThat(server.term()).isZero();
         assertThat(server.measures().refused().of(Measures.NOT_ADMITTED)).isEqualTo(5);
     }
@@ -145,7 +146,7 @@ final class FollowerTest {
     @Test
     void acceptsALeaderWithAnyDataFolder() {
         Sender renewed = new Sender("test", "main", N2, ServerHarness.N1, 12345, 0);
-        server.tell(new AppendEntries.Request(renewed, 9, EntryId.NONE, new byte[0], 0, 1));
+        server.tell(new AppendEntries.Request(renewed, 9, EntryId.NONE, new byte[0], 0, 1, Optional.empty()));
         assertThat(server.term()).isEqualTo(9);
         server.tell(new RequestVote.Request(renewed, 10, new EntryId(4, 9), true));
         assertThat(server.term()).isEqualTo(10);
@@ -157,7 +158,7 @@ final class FollowerTest {
         NavigableMap<NodeId, String> members = new TreeMap<>(Map.of(ServerHarness.N1, "somewhere", N2, "elsewhere"));
         Payload change = new Payload.Reconfigure(Configuration.of(members));
         byte[] block = Entries.of(new LogEntry(new EntryId(1, 1), 0, change)).toByteArray();
-        server.tell(new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, block, 0, 1));
+        server.tell(new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, block, 0, 1, Optional.empty()));
         awaitMatch(N2, 1);
         server.restart();
         assertThat(server.status().peers()).extracting(AdminReply.Peer::node).containsExactly("n1", "n2");
@@ -171,7 +172,7 @@ final class FollowerTest {
         }
         Payload change = new Payload.Reconfigure(Configuration.of(members));
         byte[] block = Entries.of(new LogEntry(new EntryId(1, 1), 0, change)).toByteArray();
-        server.tell(new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, block, 0, 1));
+        server.tell(new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, block, 0, 1, Optional.empty()));
         awaitMatch(N2, 1);
 
         assertThat(server.status().peers()).extracting(AdminReply.Peer::node).contains("n4");

@@ -290,7 +290,7 @@ final class FormatLevelTest {
                 N3, ServerHarness.addressInSettings(N3)));
         LogEntry first = new LogEntry(new EntryId(1, 1), 0, new Payload.Reconfigure(members.atFormatLevel(level)));
         server.tell(new AppendEntries.Request(
-                voiceOf(N2), 1, EntryId.NONE, Entries.of(first).toByteArray(), 0, 1));
+                voiceOf(N2), 1, EntryId.NONE, Entries.of(first).toByteArray(), 0, 1, Optional.empty()));
         server.awaitDurable();
     }
 

@@ -20,6 +20,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,13 @@ final class GenerationTest {
         Entries entry = Entries.of(new LogEntry(new EntryId(index, 1), 0, new Payload.Reconfigure(next)));
         EntryId previous = index == 1 ? EntryId.NONE : new EntryId(index - 1, 1);
         server.tell(new AppendEntries.Request(
-                ServerHarness.voiceOf(ServerHarness.N2), 1, previous, entry.toByteArray(), commitIndex, 0));
+                ServerHarness.voiceOf(ServerHarness.N2),
+                1,
+                previous,
+                entry.toByteArray(),
+                commitIndex,
+                0,
+                Optional.empty()));
         server.awaitDurable();
         server.awaitApplied(commitIndex);
     }

@@ -204,7 +204,7 @@ final class HistoryAdmissionTest {
     @Test
     void noRequestReplacesACommittedEntryAfterARestartEither() {
         AppendEntries.Request two = append(N2, 1, EntryId.NONE, 1, 1);
-        server.tell(new AppendEntries.Request(two.sender(), 1, two.previous(), two.block(), 2, 1));
+        server.tell(new AppendEntries.Request(two.sender(), 1, two.previous(), two.block(), 2, 1, Optional.empty()));
         server.awaitDurable();
         List<RaftMessage> requests = List.of(
                 append(N3, 2, EntryId.NONE, 1, 2, 2),
@@ -272,7 +272,8 @@ final class HistoryAdmissionTest {
     }
 
     private static AppendEntries.Request from(Sender sender, AppendEntries.Request request) {
-        return new AppendEntries.Request(sender, request.term(), request.previous(), request.block(), 0, 1);
+        return new AppendEntries.Request(
+                sender, request.term(), request.previous(), request.block(), 0, 1, Optional.empty());
     }
 
     private Hello hello(Sender sender, boolean fresh, long applied) {

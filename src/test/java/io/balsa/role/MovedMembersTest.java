@@ -21,6 +21,7 @@ import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.Alarm;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
@@ -140,7 +141,7 @@ final class MovedMembersTest {
                 new Configuration(members, new TreeSet<>(List.of(voters)), new TreeSet<>(), new TreeSet<>(), folders);
         byte[] block = Entries.of(new LogEntry(new EntryId(1, 1), 0, new Payload.Reconfigure(configuration)))
                 .toByteArray();
-        server.tell(new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, block, 1, 1));
+        server.tell(new AppendEntries.Request(voiceOf(N2), 1, EntryId.NONE, block, 1, 1, Optional.empty()));
         server.awaitDurable();
     }
 

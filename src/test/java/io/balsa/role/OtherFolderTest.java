@@ -16,6 +16,7 @@ import io.balsa.protocol.Hellos;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -97,12 +98,12 @@ final class OtherFolderTest {
 
     private static AppendEntries.Request oneOfTwoCommitted(EntryId previous) {
         byte[] entry = ServerHarness.append(N3, 1, previous, 1).block();
-        return new AppendEntries.Request(voiceOf(N3), 1, previous, entry, 2, 1);
+        return new AppendEntries.Request(voiceOf(N3), 1, previous, entry, 2, 1, Optional.empty());
     }
 
     /** As a leader sends it: its commit index is never above the entry that it names. */
     private static AppendEntries.Request heartbeat(EntryId previous) {
-        return new AppendEntries.Request(voiceOf(N3), 1, previous, new byte[0], previous.index(), 1);
+        return new AppendEntries.Request(voiceOf(N3), 1, previous, new byte[0], previous.index(), 1, Optional.empty());
     }
 
     private static Hello hello(Sender sender) {

@@ -113,7 +113,7 @@ final class PeerPassTest {
 
     private void speakAs(Sender sender, int times) {
         for (int i = 0; i < times; i++) {
-            server.tell(new AppendEntries.Request(sender, 99, EntryId.NONE, new byte[0], 0, 1));
+            server.tell(new AppendEntries.Request(sender, 99, EntryId.NONE, new byte[0], 0, 1, Optional.empty()));
         }
         assertThat(server.term()).isLessThan(99);
     }
@@ -190,7 +190,7 @@ final class PeerPassTest {
         server.tell(hello(leader, OFFER));
         server.received(N2);
 
-        server.tell(new AppendEntries.Request(leader, 1, new EntryId(1, 1), new byte[0], 1, 2));
+        server.tell(new AppendEntries.Request(leader, 1, new EntryId(1, 1), new byte[0], 1, 2, Optional.empty()));
         assertThat(server.received(N2)).singleElement().isInstanceOf(AppendEntries.Response.class);
         server.tell(new TimeoutNow(leader, 1));
         assertThat(server.role()).isEqualTo(Candidate.NAME);
@@ -235,7 +235,7 @@ final class PeerPassTest {
                 Stream.of(members).collect(Collectors.toMap(id -> id, ServerHarness::addressInSettings)));
         LogEntry entry = new LogEntry(new EntryId(previous.index() + 1, 1), 0, new Payload.Reconfigure(configuration));
         server.tell(new AppendEntries.Request(
-                leader, 1, previous, Entries.of(List.of(entry)).toByteArray(), 0, 1));
+                leader, 1, previous, Entries.of(List.of(entry)).toByteArray(), 0, 1, Optional.empty()));
         server.awaitDurable();
         assertThat(server.status().last()).isEqualTo(entry.id());
     }

@@ -151,7 +151,7 @@ final class RaftEventsTest {
         server.tell(append(N2, 1, EntryId.NONE, 1, 1, 1));
         for (long index = 1; index <= 3; index++) {
             EntryId last = new EntryId(3, 1);
-            server.tell(new AppendEntries.Request(voiceOf(N2), 1, last, new byte[0], index, 1));
+            server.tell(new AppendEntries.Request(voiceOf(N2), 1, last, new byte[0], index, 1, Optional.empty()));
         }
         assertThat(of(RaftEvent.CommitAdvanced.class)).isEmpty();
 

@@ -435,7 +435,7 @@ final class ServerHarness implements AutoCloseable {
     }
 
     static AppendEntries.Request heartbeat(NodeId leader, long term, EntryId previous) {
-        return new AppendEntries.Request(voiceOf(leader), term, previous, new byte[0], 0, 1);
+        return new AppendEntries.Request(voiceOf(leader), term, previous, new byte[0], 0, 1, Optional.empty());
     }
 
     static AppendEntries.Request append(NodeId leader, long term, EntryId previous, long... terms) {
@@ -445,7 +445,7 @@ final class ServerHarness implements AutoCloseable {
             entries.add(new LogEntry(id, 0, new Payload.NoOp()));
         }
         return new AppendEntries.Request(
-                voiceOf(leader), term, previous, Entries.of(entries).toByteArray(), 0, 1);
+                voiceOf(leader), term, previous, Entries.of(entries).toByteArray(), 0, 1, Optional.empty());
     }
 
     private Link link(NodeId peer, String address, ActorContext<RaftMessage> context) {

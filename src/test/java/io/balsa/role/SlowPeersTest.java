@@ -265,7 +265,7 @@ final class SlowPeersTest {
 
     private void heartbeat() {
         long term = Math.max(1, server.term());
-        server.tell(new AppendEntries.Request(voiceOf(N2), term, EntryId.NONE, new byte[0], 0, 1));
+        server.tell(new AppendEntries.Request(voiceOf(N2), term, EntryId.NONE, new byte[0], 0, 1, Optional.empty()));
     }
 
     private void announce(long delayMillis) {

@@ -287,7 +287,7 @@ final class StateOnDiskTest {
         long index = previous.index() + 1;
         byte[] entry =
                 Entries.of(new LogEntry(new EntryId(index, 5), 0, payload)).toByteArray();
-        follower.tell(new AppendEntries.Request(voiceOf(N2), 5, previous, entry, index, 1));
+        follower.tell(new AppendEntries.Request(voiceOf(N2), 5, previous, entry, index, 1, Optional.empty()));
         follower.awaitApplied(index);
         follower.awaitDurable();
     }

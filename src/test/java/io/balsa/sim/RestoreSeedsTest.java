@@ -131,7 +131,7 @@ final class RestoreSeedsTest {
     }
 
     private static Backup backupOf(SimDisk disk) {
-        Backup backup = new Backup(new SimDisk(), "backup");
+        Backup backup = new Backup(new SimDisk(), "backup", "backup.tmp");
         try (FolderCheck source = FolderCheck.of(disk)) {
             backup.save(source);
         }

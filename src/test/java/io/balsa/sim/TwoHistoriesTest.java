@@ -386,7 +386,7 @@ final class TwoHistoriesTest {
     }
 
     private static Backup backupOf(SimDisk disk) {
-        Backup backup = new Backup(new SimDisk(), "backup");
+        Backup backup = new Backup(new SimDisk(), "backup", "backup.tmp");
         try (FolderCheck source = FolderCheck.of(disk)) {
             backup.save(source);
         }

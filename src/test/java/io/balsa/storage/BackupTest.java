@@ -40,7 +40,7 @@ final class BackupTest {
 
     private final SimDisk disk = new SimDisk();
     private final SimDisk shelf = new SimDisk();
-    private final Backup backup = new Backup(shelf, "backup");
+    private final Backup backup = new Backup(shelf, "backup", "backup.tmp");
 
     @BeforeEach
     void write() throws IOException {
@@ -107,7 +107,7 @@ final class BackupTest {
             SimDisk damaged = new SimDisk();
             damaged.put("backup", whole);
             damaged.flip("backup", offset, offset % 8);
-            Throwable refusal = catchThrowable(() -> new Backup(damaged, "backup").read(block -> {}));
+            Throwable refusal = catchThrowable(() -> new Backup(damaged, "backup", "backup.tmp").read(block -> {}));
             assertThat(refusal)
                     .as("byte %s", offset)
                     .isInstanceOfAny(CorruptionException.class, FolderRefusedException.class);
@@ -121,7 +121,7 @@ final class BackupTest {
         for (int length = 0; length <= whole.length + 1; length++) {
             SimDisk damaged = new SimDisk();
             damaged.put("backup", Arrays.copyOf(whole, length));
-            Backup other = new Backup(damaged, "backup");
+            Backup other = new Backup(damaged, "backup", "backup.tmp");
             if (length != whole.length) {
                 assertThatThrownBy(() -> other.read(block -> {})).isInstanceOf(CorruptionException.class);
             }
@@ -146,7 +146,7 @@ final class BackupTest {
             other.crashAt(point);
             assertThat(catchThrowable(() -> {
                         try (FolderCheck source = FolderCheck.of(disk)) {
-                            new Backup(other, "backup").save(source);
+                            new Backup(other, "backup", "backup.tmp").save(source);
                         }
                     }))
                     .isInstanceOf(SimDisk.Crash.class);

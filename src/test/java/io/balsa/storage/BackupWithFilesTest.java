@@ -24,7 +24,7 @@ final class BackupWithFilesTest {
 
     private final SnapshotFolder source = new SnapshotFolder();
     private final SimDisk shelf = new SimDisk();
-    private final Backup backup = new Backup(shelf, "backup");
+    private final Backup backup = new Backup(shelf, "backup", "backup.tmp");
     private List<StoreFile> files;
 
     @BeforeEach

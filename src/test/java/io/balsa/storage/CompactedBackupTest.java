@@ -33,7 +33,7 @@ final class CompactedBackupTest {
 
     private final SimDisk disk = new SimDisk();
     private final SimDisk shelf = new SimDisk();
-    private final Backup backup = new Backup(shelf, "backup");
+    private final Backup backup = new Backup(shelf, "backup", "backup.tmp");
     private byte[] machine = {};
 
     private void save(int machineBytes) throws IOException {
@@ -90,7 +90,7 @@ final class CompactedBackupTest {
             SimDisk damaged = new SimDisk();
             damaged.put("backup", whole);
             damaged.flip("backup", offset, offset % 8);
-            Throwable refusal = catchThrowable(() -> new Backup(damaged, "backup").read(block -> {}));
+            Throwable refusal = catchThrowable(() -> new Backup(damaged, "backup", "backup.tmp").read(block -> {}));
             assertThat(refusal)
                     .as("byte %s", offset)
                     .isInstanceOfAny(CorruptionException.class, FolderRefusedException.class);

@@ -46,7 +46,7 @@ final class ForcedDecisionsTest {
     @Test
     void oneBackupGivesTheSameEntryOnEveryServer() throws IOException {
         logWith(NEWEST.with(OLD));
-        Backup backup = new Backup(new SimDisk(), "backup");
+        Backup backup = new Backup(new SimDisk(), "backup", "backup.tmp");
         try (FolderCheck source = FolderCheck.of(disk)) {
             backup.save(source);
         }

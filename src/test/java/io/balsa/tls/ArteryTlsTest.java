@@ -43,7 +43,7 @@ final class ArteryTlsTest {
                         CertificateAuthority.password(folder.resolve("password"))
                                 .toString()));
         Config config = files.withFallback(ConfigFactory.load());
-        credentials = new Credentials(TlsSettings.of(config), new RateLimitedLogger("test"));
+        credentials = OwnCredentials.of(TlsSettings.of(config));
         system = ActorSystem.create("certificates", config);
     }
 

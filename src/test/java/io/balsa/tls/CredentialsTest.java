@@ -45,7 +45,7 @@ final class CredentialsTest {
         Path trust = ours.trust(folder.resolve("trust"));
         Path password = CertificateAuthority.password(folder.resolve("password"));
         settings = new TlsSettings(true, CertificateAuthority.files(keys, trust, password), Duration.ZERO, ANY, 1);
-        credentials = new Credentials(settings, new RateLimitedLogger("test"));
+        credentials = OwnCredentials.of(settings);
     }
 
     /** A key store is made slow to decrypt, against guessing its password. */

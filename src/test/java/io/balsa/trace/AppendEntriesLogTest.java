@@ -15,6 +15,7 @@ import io.balsa.model.Payload;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AppendEntries;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +30,7 @@ final class AppendEntriesLogTest {
         Entries entries =
                 Entries.of(entry(8, new Payload.Command(0, 0, 0, append.encode())), entry(9, new Payload.NoOp()));
         AppendEntries.Request request =
-                new AppendEntries.Request(LEADER, 3, new EntryId(7, 2), entries.toByteArray(), 6, 1);
+                new AppendEntries.Request(LEADER, 3, new EntryId(7, 2), entries.toByteArray(), 6, 1, Optional.empty());
 
         assertThat(AppendEntriesLog.text(request))
                 .isEqualTo("term=3 leaderId=n1 prevLogIndex=7 prevLogTerm=2"
@@ -48,7 +49,8 @@ final class AppendEntriesLogTest {
         own.setLevel(Level.toLevel(ofThis, null));
         try {
             byte[] block = Entries.of(entry(8, new Payload.NoOp())).toByteArray();
-            AppendEntriesLog.received(new AppendEntries.Request(LEADER, 3, new EntryId(7, 2), block, 6, 1), () -> all);
+            AppendEntriesLog.received(
+                    new AppendEntries.Request(LEADER, 3, new EntryId(7, 2), block, 6, 1, Optional.empty()), () -> all);
         } finally {
             all.setLevel(null);
             own.setLevel(null);

@@ -67,7 +67,10 @@ final class TraceEventTest {
     @Test
     void entriesAreShownByTerm() throws IOException {
         byte[] block = entries(1, 1, 2, 3).toByteArray();
-        TraceEvent event = by("Leader", 3, new Sent(N3, new AppendEntries.Request(SELF, 3, EntryId.NONE, block, 2, 9)));
+        TraceEvent event = by(
+                "Leader",
+                3,
+                new Sent(N3, new AppendEntries.Request(SELF, 3, EntryId.NONE, block, 2, 9, Optional.empty())));
 
         String bytes = String.valueOf(block.length);
         assertThat(event)
@@ -85,7 +88,10 @@ final class TraceEventTest {
         byte[] block = entries(1, 1).toByteArray();
         block[block.length - 1] ^= 1;
 
-        TraceEvent event = by("Leader", 1, new Sent(N3, new AppendEntries.Request(SELF, 1, EntryId.NONE, block, 0, 1)));
+        TraceEvent event = by(
+                "Leader",
+                1,
+                new Sent(N3, new AppendEntries.Request(SELF, 1, EntryId.NONE, block, 0, 1, Optional.empty())));
         assertThat(json(event)).contains("\"damaged\":\"no valid entry").doesNotContain("\"entries\"");
     }
 

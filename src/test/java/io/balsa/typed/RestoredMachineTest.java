@@ -36,7 +36,7 @@ final class RestoredMachineTest {
 
     private static final List<String> FILES = List.of("shapes-1", "applied-1");
 
-    private final Backup backup = new Backup(new SimDisk(), "backup");
+    private final Backup backup = new Backup(new SimDisk(), "backup", "backup.tmp");
     private final TestCluster restored = TestCluster.of(Till::new)
             .nodes(1)
             .setting("raft.cluster-id", "restored")

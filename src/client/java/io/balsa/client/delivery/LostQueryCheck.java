@@ -1,13 +1,12 @@
 package io.balsa.client.delivery;
 
+import io.balsa.client.delivery.OpenQuestions.Question;
 import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.WaitingListReply;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,15 +23,10 @@ final class LostQueryCheck {
      */
     static final long INTERVAL = Duration.ofMillis(500).toNanos();
 
-    /** How many questions may be unanswered. The oldest one is forgotten then. */
-    private static final int MOST_OPEN = 8;
-
     private final Endpoints<?> endpoints;
     private final InFlightRequests inFlight;
-    private final Deque<Question> open = new ArrayDeque<>();
+    private final OpenQuestions open = new OpenQuestions();
     private Optional<Question> last = Optional.empty();
-
-    private record Question(long request, Endpoint server, long sentAt) {}
 
     LostQueryCheck(Endpoints<?> endpoints, InFlightRequests inFlight) {
         this.endpoints = endpoints;
@@ -47,10 +41,7 @@ final class LostQueryCheck {
             return;
         }
         last = Optional.of(new Question(inFlight.askForWaitingList(server, target), server, now));
-        open.addLast(last.get());
-        if (open.size() > MOST_OPEN) {
-            open.removeFirst();
-        }
+        open.add(last.get());
     }
 
     /**
@@ -58,20 +49,14 @@ final class LostQueryCheck {
      * a server that no longer leads. Ignores replies to other requests.
      */
     void onReply(ClientReply reply, long now) {
-        for (Question question : open) {
-            if (question.request() == reply.request()) {
-                open.remove(question);
-                question.server().onHeard(now);
-                WaitingListReply.in(reply).ifPresent(waiting -> repeatMissing(question, waiting));
-                leaveIfDeposed(question, reply, now);
-                return;
-            }
-        }
+        open.answeredBy(reply, now).ifPresent(question -> {
+            WaitingListReply.in(reply).ifPresent(waiting -> repeatMissing(question, waiting));
+            leaveIfDeposed(question, reply, now);
+        });
     }
 
     /**
-     * Moves all waiting queries away from a server that no longer leads. The client must do that itself, because a
-     * server of an earlier release keeps its waiting queries when it steps down.
+     * Moves all waiting queries away from a server that no longer leads. Its refusals of them may have been lost.
      */
     private void leaveIfDeposed(Question question, ClientReply reply, long now) {
         if (reply instanceof ClientReply.Rejected rejected && rejected.reason() == ClientReply.Reason.NOT_LEADER) {

@@ -1,12 +1,11 @@
 package io.balsa.client.delivery;
 
+import io.balsa.client.delivery.OpenQuestions.Question;
 import io.balsa.client.link.Endpoint;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.ClientReply;
 import io.balsa.protocol.reply.WaitingListReply;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 
@@ -21,14 +20,9 @@ final class SlowQueryCheck {
     /** A question is repeated after this time. */
     private static final long INTERVAL = SLOW / 2;
 
-    /** How many questions may be unanswered. The oldest one is forgotten then. */
-    private static final int MOST_OPEN = 8;
-
     private final InFlightRequests inFlight;
-    private final Deque<Question> open = new ArrayDeque<>();
+    private final OpenQuestions open = new OpenQuestions();
     private long askedAt = Long.MIN_VALUE;
-
-    private record Question(long request, Endpoint server) {}
 
     SlowQueryCheck(InFlightRequests inFlight) {
         this.inFlight = inFlight;
@@ -47,23 +41,15 @@ final class SlowQueryCheck {
                 .distinct()
                 .toList()) {
             askedAt = now;
-            open.addLast(new Question(inFlight.askForQueriesAtWork(server, target), server));
-            if (open.size() > MOST_OPEN) {
-                open.removeFirst();
-            }
+            open.add(new Question(inFlight.askForQueriesAtWork(server, target), server, now));
         }
     }
 
     /** Gives the queries in a list more time. Ignores replies to other requests. */
     void onReply(ClientReply reply, long now) {
-        for (Question question : open) {
-            if (question.request() == reply.request()) {
-                open.remove(question);
-                question.server().onHeard(now);
-                WaitingListReply.in(reply).ifPresent(listed -> confirm(question.server(), listed, now));
-                return;
-            }
-        }
+        open.answeredBy(reply, now)
+                .ifPresent(question ->
+                        WaitingListReply.in(reply).ifPresent(listed -> confirm(question.server(), listed, now)));
     }
 
     private void confirm(Endpoint server, Set<Long> listed, long now) {

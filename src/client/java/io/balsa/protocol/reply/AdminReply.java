@@ -187,7 +187,7 @@ public sealed interface AdminReply {
      * @param meanSyncMicros mean duration of these syncs, µs
      * @param maxSyncMicros longest duration of these syncs, µs
      * @param refused the peers whose messages it refuses
-     * @param shortage present while it is short of CPU; servers of earlier releases never send it
+     * @param shortage present while it is short of CPU
      */
     record Condition(
             long request,

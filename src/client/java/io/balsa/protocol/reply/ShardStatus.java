@@ -15,7 +15,7 @@ import java.util.Optional;
  *     leader, those that the answering node does not hear
  * @param usedBytes the size of the state, on the heap and on disk together
  * @param alarms the names of the leader's critical alarms
- * @param voters the nodes whose votes count; nodes before 1.2.0 do not send them
+ * @param voters the nodes whose votes count; empty if no leader names them
  * @param obstacle why the move cannot go on without an operator, with the next step
  */
 @InternalApi

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Replaces a reply that is too large to be sent, alone or with others. Its status is {@link Status#SETTLED}: the
- * command was applied. A client of an older version takes it as a reply that is no longer kept.
+ * command was applied.
  *
  * @param bytes the size of the reply
  * @param largest the largest content of a message, bytes

@@ -31,11 +31,6 @@ public record Backup(Disk disk, String name, String draft) implements StoredBack
     static final byte CONFIGURATION = 4;
     static final byte SNAPSHOT = 5;
 
-    /** A backup in a folder that has one writer. */
-    public Backup(Disk disk, String name) {
-        this(disk, name, name + ".tmp");
-    }
-
     /**
      * A description of a backup that was read and checked completely.
      *

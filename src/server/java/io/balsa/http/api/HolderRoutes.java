@@ -114,8 +114,6 @@ record HolderRoutes(Gateway gateway) {
 
     private CompletionStage<SessionList> page(SessionList.Query query) {
         return gateway.read(query.encode(), Consistency.LINEARIZABLE)
-                .thenApply(answer -> SessionList.decode(answer.reply())
-                        .orElseThrow(() -> HttpProblem.of(
-                                ProblemType.UNSUPPORTED, "the leader cannot list sessions: upgrade all nodes")));
+                .thenApply(answer -> SessionList.decode(answer.reply()));
     }
 }

@@ -199,9 +199,7 @@ public final class JsonClient {
     }
 
     private MachineRefusal withoutKey(byte[] reply) {
-        Optional<String> reason = EncodedClient.isRefusal(reply)
-                ? Optional.of("a node is too old to name the routing key; upgrade all nodes")
-                : Explanation.reasonIn(reply);
+        Optional<String> reason = Explanation.reasonIn(reply);
         return reason.isPresent() ? unreadable(reason) : notTyped();
     }
 

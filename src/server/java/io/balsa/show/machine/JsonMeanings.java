@@ -37,7 +37,7 @@ final class JsonMeanings {
     }
 
     /**
-     * Returns the request as a Java client would send it. A node of an older release cannot say, and gets it unchanged.
+     * Returns the request as a Java client would send it.
      *
      * <p>For a request that cannot be read, it returns one that every version refuses. So the command still uses its
      * sequence, and the repetition of a command that was applied gets the first reply.

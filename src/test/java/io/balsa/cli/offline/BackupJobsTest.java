@@ -83,7 +83,7 @@ final class BackupJobsTest {
         Storage.open(data, new StorageOptions(cluster, "main", NodeId.of("n1"), true, 1 << 16, 0, () -> 1))
                 .close();
         try (FolderCheck source = FolderCheck.of(data)) {
-            new Backup(new FileDisk(top), "made").save(source);
+            new Backup(new FileDisk(top), "made", "made.tmp").save(source);
         }
         return Files.readAllBytes(top.resolve("made"));
     }

@@ -9,7 +9,7 @@ import io.balsa.tls.CertificateAuthority;
 import io.balsa.tls.CredentialFiles;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.MemoryHandshake;
-import io.balsa.tls.RateLimitedLogger;
+import io.balsa.tls.OwnCredentials;
 import io.balsa.tls.keys.CertificateIdentity;
 import io.balsa.tls.keys.TlsSettings;
 import java.io.IOException;
@@ -57,9 +57,8 @@ final class AuthenticatorTest {
         Path keys = ours.issue(folder.resolve("keys"), "urn:balsa:admin:alice");
         Path trust = ours.trust(folder.resolve("trust"));
         Path password = CertificateAuthority.password(folder.resolve("password"));
-        Credentials alice = new Credentials(
-                new TlsSettings(true, CertificateAuthority.files(keys, trust, password), ANY, ANY, 1),
-                new RateLimitedLogger("test"));
+        Credentials alice = OwnCredentials.of(
+                new TlsSettings(true, CertificateAuthority.files(keys, trust, password), ANY, ANY, 1));
         SSLEngine server = alice.server();
         server.setWantClientAuth(true);
         MemoryHandshake.between(alice.client("localhost", 8051), server);

@@ -204,7 +204,6 @@ final class TypedSetIT {
     private List<SessionList.Row> sessionsOfFirstShard() {
         return SessionList.decode(join(firstShard().read(new SessionList.Query(0, new byte[0]).encode()))
                         .reply())
-                .orElseThrow()
                 .sessions();
     }
 

@@ -95,7 +95,8 @@ final class TunnelIT {
         assertThat(refusalOf(anybody.admin().status())).isEqualTo(Refusal.DENIED);
         assertThat(join(as(READER).admin().status()).leader()).contains("node-1");
         assertThat(join(as(WRITER).submit(put(1))).index()).isPositive();
-        assertThat(SessionList.decode(join(as(ADMIN).read(sessions)).reply())).isPresent();
+        assertThat(SessionList.decode(join(as(ADMIN).read(sessions)).reply()).more())
+                .isFalse();
         LoggingTestKit.info("admin alice: tunnel TAKE_SNAPSHOT")
                 .expect(nodes.system(1), () -> join(as(ADMIN).admin().snapshot("node-1")));
     }

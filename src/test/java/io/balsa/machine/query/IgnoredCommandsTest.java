@@ -78,6 +78,6 @@ final class IgnoredCommandsTest {
         byte[] query = new AppliedCommands.Query(from, CoordinationMachines.KEYS).encode();
         byte[] reply = ignored.answer(AppliedCommands.Query.decode(query), 0, lastApplied)
                 .encode();
-        return AppliedCommands.decode(reply).orElseThrow();
+        return AppliedCommands.decode(reply);
     }
 }

@@ -117,7 +117,7 @@ public final class LimitedReplica {
     }
 
     public SessionList list(SessionList.Query query) {
-        return SessionList.decode(sessions.query(query.encode())).orElseThrow();
+        return SessionList.decode(sessions.query(query.encode()));
     }
 
     public static Optional<RefusedCommand> refusal(CommandResult result) {

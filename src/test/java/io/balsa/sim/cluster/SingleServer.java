@@ -172,13 +172,19 @@ public final class SingleServer {
      */
     public static AppendEntries.Request append(NodeId leader, long term, EntryId previous, long... terms) {
         byte[] block = entries(previous, terms).toByteArray();
-        return new AppendEntries.Request(from(leader), term, previous, block, 0, 1);
+        return new AppendEntries.Request(from(leader), term, previous, block, 0, 1, Optional.empty());
     }
 
     /** The same request with another commit index. */
     public static AppendEntries.Request committing(long leaderCommit, AppendEntries.Request request) {
         return new AppendEntries.Request(
-                request.sender(), request.term(), request.previous(), request.block(), leaderCommit, request.round());
+                request.sender(),
+                request.term(),
+                request.previous(),
+                request.block(),
+                leaderCommit,
+                request.round(),
+                Optional.empty());
     }
 
     /** Entries of these terms after {@code previous}. */

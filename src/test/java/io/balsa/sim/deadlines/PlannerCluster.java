@@ -236,7 +236,7 @@ final class PlannerCluster {
     }
 
     private static Backup backupOf(SimDisk disk) {
-        Backup backup = new Backup(new SimDisk(), "backup");
+        Backup backup = new Backup(new SimDisk(), "backup", "backup.tmp");
         try (FolderCheck source = FolderCheck.of(disk)) {
             backup.save(source);
         }

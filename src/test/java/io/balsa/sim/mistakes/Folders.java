@@ -106,7 +106,7 @@ final class Folders {
     }
 
     private static Backup backupOf(SimDisk disk) {
-        Backup backup = new Backup(new SimDisk(), "backup");
+        Backup backup = new Backup(new SimDisk(), "backup", "backup.tmp");
         try (FolderCheck source = FolderCheck.of(disk.syncedCopy())) {
             backup.save(source);
         }

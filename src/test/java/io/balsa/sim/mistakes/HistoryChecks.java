@@ -298,7 +298,10 @@ final class HistoryChecks {
     /** An entry stays in memory until it is synced, and that is a later event than the one that appends it. */
     private static LogEntry entryAt(long index, Inspection now) {
         Entries entries = node(now).log().batch(index, 1);
-        require(entries.contains(index), "No log mixes two histories", now.id(), "has kept a foreign entry " + index);
+        boolean has = !entries.isEmpty()
+                && entries.first().index() <= index
+                && index <= entries.last().index();
+        require(has, "No log mixes two histories", now.id(), "has kept a foreign entry " + index);
         return entries.entry(index);
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.tls.CertificateAuthority;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.MemoryHandshake;
-import io.balsa.tls.RateLimitedLogger;
+import io.balsa.tls.OwnCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -104,7 +104,7 @@ final class NameConstraintsTest {
         client.setUseClientMode(true);
         ofUris.issue(keys, NODE);
         ofUris.trust(trust);
-        SSLEngine server = new Credentials(settings(), new RateLimitedLogger("test")).server();
+        SSLEngine server = OwnCredentials.of(settings()).server();
 
         assertThatThrownBy(() -> MemoryHandshake.between(client, server))
                 .isInstanceOf(SSLException.class)

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.balsa.tls.CertificateAuthority;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.MemoryHandshake;
+import io.balsa.tls.OwnCredentials;
 import io.balsa.tls.PeerCertificate;
 import io.balsa.tls.PemSamples;
-import io.balsa.tls.RateLimitedLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -308,8 +308,7 @@ final class PemTest {
     }
 
     private Credentials credentials() {
-        return new Credentials(
-                new TlsSettings(true, files(), Duration.ofDays(1), ANY, 1), new RateLimitedLogger("test"));
+        return OwnCredentials.of(new TlsSettings(true, files(), Duration.ofDays(1), ANY, 1));
     }
 
     private static SSLSession handshake(Credentials client, Credentials node) throws SSLException {

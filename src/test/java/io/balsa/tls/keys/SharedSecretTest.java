@@ -10,8 +10,8 @@ import io.balsa.config.NodeConfig;
 import io.balsa.tls.CredentialFiles;
 import io.balsa.tls.Credentials;
 import io.balsa.tls.MemoryHandshake;
+import io.balsa.tls.OwnCredentials;
 import io.balsa.tls.PeerCertificate;
-import io.balsa.tls.RateLimitedLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -209,7 +209,7 @@ final class SharedSecretTest {
 
     private Credentials holder(String text) throws IOException {
         Duration any = Duration.ofDays(1);
-        return new Credentials(new TlsSettings(true, files(write(text)), any, any, 1), new RateLimitedLogger("test"));
+        return OwnCredentials.of(new TlsSettings(true, files(write(text)), any, any, 1));
     }
 
     private X509Certificate authority(String text) throws IOException {
