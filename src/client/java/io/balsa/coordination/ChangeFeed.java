@@ -5,6 +5,7 @@ import io.balsa.coordination.ChangeFeeds.Known;
 import io.balsa.coordination.ChangeFeeds.Place;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.model.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ final class ChangeFeed {
     }
 
     boolean covers(byte[] longer, Place after) {
-        return after.generation() == generation && startsWith(longer, prefix);
+        return after.generation() == generation && Bytes.startsWith(longer, prefix);
     }
 
     /** Returns false for a place that a client may have invented, or kept from another cluster. */
@@ -93,7 +94,7 @@ final class ChangeFeed {
             return Known.askAfter(after);
         }
         return recent.stream()
-                .filter(change -> change.index() > after.index() && startsWith(change.key(), wanted))
+                .filter(change -> change.index() > after.index() && Bytes.startsWith(change.key(), wanted))
                 .findFirst()
                 .map(first -> Known.askAfter(new Place(first.index() - 1, generation)))
                 .orElseGet(() -> new Known(later(after), true, Optional.empty()));
@@ -182,10 +183,5 @@ final class ChangeFeed {
         remove(waiter);
         waiter.place = known.place();
         return () -> waiter.ended.complete(known);
-    }
-
-    private static boolean startsWith(byte[] key, byte[] beginning) {
-        return key.length >= beginning.length
-                && Arrays.equals(key, 0, beginning.length, beginning, 0, beginning.length);
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.kv;
 import io.balsa.InternalApi;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
+import io.balsa.model.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -125,7 +126,7 @@ public sealed interface KvQuery {
         }
 
         boolean covers(byte[] changed) {
-            return prefix ? startsWith(changed, key) : Arrays.equals(changed, key);
+            return prefix ? Bytes.startsWith(changed, key) : Arrays.equals(changed, key);
         }
 
         @Override
@@ -253,9 +254,5 @@ public sealed interface KvQuery {
 
     private static Changes readChanges(ByteReader<MalformedException> in) throws MalformedException {
         return new Changes(in.bytes(), in.octet() != 0, in.number(), in.integer());
-    }
-
-    private static boolean startsWith(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 }

@@ -3,12 +3,12 @@ package io.balsa.kv;
 import io.balsa.InternalApi;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
+import io.balsa.model.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.zip.CRC32C;
 
 /**
  * A reply of the key-value machine. It is encoded as the status, then the body.
@@ -205,9 +205,7 @@ public record KvReply(Status status, byte[] body) {
      * billion.
      */
     public static int fingerprint(byte[] command) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(command);
-        return (int) checksum.getValue();
+        return Bytes.crc32c(command);
     }
 
     static KvReply ofNumber(long number) {

@@ -15,13 +15,11 @@ public final class AllShardsQuery {
     private AllShardsQuery() {}
 
     public static byte[] of(byte[] query) {
-        byte[] marked = Arrays.copyOf(MARK, MARK.length + query.length);
-        System.arraycopy(query, 0, marked, MARK.length, query.length);
-        return marked;
+        return Bytes.join(MARK, query);
     }
 
     public static boolean isIn(byte[] query) {
-        return query.length >= MARK.length && Arrays.equals(query, 0, MARK.length, MARK, 0, MARK.length);
+        return Bytes.startsWith(query, MARK);
     }
 
     /** Returns a query without its mark, if it has one. */

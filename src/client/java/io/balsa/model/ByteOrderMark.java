@@ -16,7 +16,7 @@ public final class ByteOrderMark {
 
     /** Returns a text in UTF-8 without the mark at its beginning. */
     public static byte[] strip(byte[] text) {
-        boolean hasMark = Arrays.equals(text, 0, Math.min(text.length, BYTES.length), BYTES, 0, BYTES.length);
+        boolean hasMark = Bytes.startsWith(text, BYTES);
         return hasMark ? Arrays.copyOfRange(text, BYTES.length, text.length) : text;
     }
 }

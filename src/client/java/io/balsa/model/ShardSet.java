@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 
 /**
  * A fixed number of Raft groups that run the same state machine. Each key belongs to one of them.
@@ -50,9 +49,7 @@ public record ShardSet(String name, int count, int replicas) {
     }
 
     public int shardOf(byte[] key) {
-        CRC32C hash = new CRC32C();
-        hash.update(key);
-        return (int) (hash.getValue() % count);
+        return Integer.remainderUnsigned(Bytes.crc32c(key), count);
     }
 
     /**

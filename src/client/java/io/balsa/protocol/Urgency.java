@@ -1,9 +1,9 @@
 package io.balsa.protocol;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import io.balsa.model.MachineAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -54,8 +54,6 @@ public final class Urgency {
 
     /** Returns whether a command is small enough to be urgent, and begins with these bytes. */
     public static boolean matches(byte[] command, byte[] prefix) {
-        return command.length <= MAX_COMMAND_BYTES
-                && command.length >= prefix.length
-                && Arrays.equals(command, 0, prefix.length, prefix, 0, prefix.length);
+        return command.length <= MAX_COMMAND_BYTES && Bytes.startsWith(command, prefix);
     }
 }

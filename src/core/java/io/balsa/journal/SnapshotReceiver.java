@@ -2,6 +2,7 @@ package io.balsa.journal;
 
 import io.balsa.InternalApi;
 import io.balsa.dispatch.ActorLog;
+import io.balsa.model.Bytes;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.InstallSnapshot;
 import io.balsa.protocol.Local;
@@ -94,7 +95,7 @@ public final class SnapshotReceiver extends AbstractBehavior<SnapshotReceiver.Ta
                 && chunk.term() == term
                 && incoming.get().last().equals(chunk.snapshot())
                 && incoming.get().takes(chunk.offset())
-                && InstallSnapshot.checksum(chunk.data()) == chunk.checksum();
+                && Bytes.crc32c(chunk.data()) == chunk.checksum();
     }
 
     private boolean add(InstallSnapshot.Request chunk) {

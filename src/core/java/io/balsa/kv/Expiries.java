@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import io.balsa.machine.SessionMachine;
+import io.balsa.model.Bytes;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import io.balsa.store.StoreView;
@@ -94,7 +95,7 @@ final class Expiries {
 
         /** Returns its key in the schedule. */
         private byte[] position() {
-            return KeyRange.join(moment(), key);
+            return Bytes.join(moment(), key);
         }
     }
 
@@ -198,7 +199,7 @@ final class Expiries {
         return Stream.iterate(
                         firstOf(session, NO_KEY),
                         Optional::isPresent,
-                        last -> firstOf(session, KeyRange.join(last.get().key(), new byte[1])))
+                        last -> firstOf(session, Bytes.join(last.get().key(), new byte[1])))
                 .map(expiry -> expiry.get().key());
     }
 

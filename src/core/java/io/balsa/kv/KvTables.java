@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.model.Bytes;
 import io.balsa.store.KeyRange;
 import io.balsa.store.PairTree;
 import io.balsa.store.SortedPairs;
@@ -53,7 +54,7 @@ record KvTables<T extends SortedPairs>(T pairs, T expiries, T schedule) {
         for (int i = 0; i < PREFIXES.length; i++) {
             for (Iterator<StoreView.Entry> rest = all().get(i).iterate(KeyRange.ALL); rest.hasNext(); ) {
                 StoreView.Entry entry = rest.next();
-                byte[] key = KeyRange.join(PREFIXES[i], entry.key());
+                byte[] key = Bytes.join(PREFIXES[i], entry.key());
                 sum += Space.hashOf(key, entry.value());
                 pace.write(key);
                 pace.write(entry.value());

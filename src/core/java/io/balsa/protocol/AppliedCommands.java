@@ -3,8 +3,8 @@ package io.balsa.protocol;
 import io.balsa.InternalApi;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
+import io.balsa.model.Bytes;
 import io.balsa.model.MachineAddress;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public record AppliedCommands(
         }
 
         public static boolean isIn(byte[] query) {
-            return query.length > ADDRESS.length && Arrays.equals(query, 0, ADDRESS.length, ADDRESS, 0, ADDRESS.length);
+            return query.length > ADDRESS.length && Bytes.startsWith(query, ADDRESS);
         }
 
         /** @throws IllegalArgumentException when bytes for which {@link #isIn} is true are malformed */

@@ -3,7 +3,6 @@ package io.balsa.protocol;
 import io.balsa.InternalApi;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
-import java.util.zip.CRC32C;
 
 /**
  * Invoked by the leader to send chunks of a snapshot to a follower that needs entries which the leader's log no longer
@@ -18,7 +17,7 @@ public final class InstallSnapshot {
      * @param snapshot the last included entry: {@code lastIncludedIndex} and {@code lastIncludedTerm}
      * @param offset of the chunk in the snapshot's file, bytes
      * @param data the bytes of the chunk
-     * @param checksum of the chunk: see {@link #checksum}
+     * @param checksum CRC32C of the chunk
      * @param done whether this is the last chunk
      */
     public record Request(
@@ -42,12 +41,5 @@ public final class InstallSnapshot {
         MISSED,
         /** Everything up to the last included entry is on the follower's synced disk. */
         INSTALLED
-    }
-
-    /** CRC32C of a chunk. */
-    public static int checksum(byte[] data) {
-        CRC32C crc = new CRC32C();
-        crc.update(data);
-        return (int) crc.getValue();
     }
 }

@@ -1,13 +1,11 @@
 package io.balsa.protocol;
 
 import io.balsa.InternalApi;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
+import io.balsa.model.Bytes;
 import io.balsa.model.Holding;
 import io.balsa.model.MachineAddress;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,22 +54,13 @@ public record SessionList(List<Row> sessions, boolean more) {
         }
 
         public byte[] encode() {
-            byte[] rest = skipped > 0
-                    ? ByteBuffer.allocate(1 + Long.BYTES)
-                            .put(SKIPS)
-                            .putLong(skipped)
-                            .array()
-                    : lock;
-            return ByteBuffer.allocate(ADDRESS.length + Long.BYTES + rest.length)
-                    .put(ADDRESS)
-                    .putLong(after)
-                    .put(rest)
-                    .array();
+            byte[] rest =
+                    skipped > 0 ? new ByteWriter().octet(SKIPS).number(skipped).end() : lock;
+            return Bytes.join(ADDRESS, new ByteWriter().number(after).rest(rest));
         }
 
         public static boolean isIn(byte[] query) {
-            return query.length >= ADDRESS.length + Long.BYTES
-                    && Arrays.equals(query, 0, ADDRESS.length, ADDRESS, 0, ADDRESS.length);
+            return query.length >= ADDRESS.length + Long.BYTES && Bytes.startsWith(query, ADDRESS);
         }
 
         /** Decodes bytes for which {@link #isIn} is true. */
@@ -121,63 +110,37 @@ public record SessionList(List<Row> sessions, boolean more) {
     }
 
     public byte[] encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeInt(MAGIC);
-            out.writeBoolean(more);
-            for (Row row : sessions) {
-                write(row, out);
-            }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        ByteWriter out = new ByteWriter().integer(MAGIC).flag(more);
+        for (Row row : sessions) {
+            List.of(row.id, row.idleMillis, row.ttlMillis, row.replyBytes, row.holdingCount)
+                    .forEach(out::number);
+            out.list(row.holdings, SessionList::write);
         }
-        return bytes.toByteArray();
+        return out.end();
+    }
+
+    private static void write(ByteWriter out, Holding holding) {
+        out.octet(KINDS.indexOf(holding.kind()))
+                .bytes(holding.name())
+                .number(holding.fence())
+                .bytes(holding.client());
     }
 
     /** @throws IllegalArgumentException when it is the answer to another query */
     public static SessionList decode(byte[] answer) {
-        ByteBuffer in = ByteBuffer.wrap(answer);
-        if (answer.length <= Integer.BYTES || in.getInt() != MAGIC) {
+        ByteReader<IllegalArgumentException> in = new ByteReader<>(answer, IllegalArgumentException::new);
+        if (in.integer() != MAGIC) {
             throw new IllegalArgumentException("the answer to another query");
         }
-        boolean more = in.get() != 0;
+        boolean more = in.flag();
         List<Row> rows = new ArrayList<>();
-        while (in.hasRemaining()) {
-            rows.add(new Row(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), readHoldings(in)));
+        while (in.hasMore()) {
+            rows.add(new Row(in.number(), in.number(), in.number(), in.number(), in.number(), holdings(in)));
         }
         return new SessionList(rows, more);
     }
 
-    private static void write(Row row, DataOutputStream out) throws IOException {
-        for (long number : List.of(row.id, row.idleMillis, row.ttlMillis, row.replyBytes, row.holdingCount)) {
-            out.writeLong(number);
-        }
-        out.writeInt(row.holdings.size());
-        for (Holding holding : row.holdings) {
-            out.writeByte(KINDS.indexOf(holding.kind()));
-            out.writeInt(holding.name().length);
-            out.write(holding.name());
-            out.writeLong(holding.fence());
-            out.writeInt(holding.client().length);
-            out.write(holding.client());
-        }
-    }
-
-    private static List<Holding> readHoldings(ByteBuffer in) {
-        List<Holding> holdings = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            holdings.add(new Holding(KINDS.get(in.get()), readBytes(in), in.getLong(), readBytes(in)));
-        }
-        return holdings;
-    }
-
-    private static byte[] readBytes(ByteBuffer in) {
-        int length = in.getInt();
-        if (length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return bytes;
+    private static List<Holding> holdings(ByteReader<IllegalArgumentException> in) {
+        return in.list(in.count(), one -> new Holding(KINDS.get(one.octet()), one.bytes(), one.number(), one.bytes()));
     }
 }

@@ -1,9 +1,9 @@
 package io.balsa.storage;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * A small file that is always replaced as a whole, and whose header shows any damage.
@@ -37,7 +37,7 @@ public record CheckedFile(String name, int magic) {
         if (in.remaining() < HEADER || in.getInt() != magic) {
             throw new CorruptionException(name, 0, "this is not a " + name);
         }
-        if (in.getInt() != checksum(in.slice())) {
+        if (in.getInt() != Bytes.crc32c(in.slice())) {
             throw new CorruptionException(name, CHECKED_FROM, "the checksum does not match");
         }
         int version = in.getInt();
@@ -61,13 +61,7 @@ public record CheckedFile(String name, int magic) {
                 .putInt(StorageIdentity.FORMAT_VERSION)
                 .put(content)
                 .flip();
-        out.putInt(4, checksum(out.slice(CHECKED_FROM, out.limit() - CHECKED_FROM)));
+        out.putInt(4, Bytes.crc32c(out.slice(CHECKED_FROM, out.limit() - CHECKED_FROM)));
         return out;
-    }
-
-    static int checksum(ByteBuffer content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content);
-        return (int) crc.getValue();
     }
 }

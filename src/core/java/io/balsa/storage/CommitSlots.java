@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.model.Bytes;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +42,7 @@ final class CommitSlots {
      */
     static EntryId newest(ByteBuffer file) {
         return IntStream.of(BEGIN, BEGIN + BLOCK)
-                .filter(at -> file.getInt(at + ENTRY) == CheckedFile.checksum(file.slice(at, ENTRY)))
+                .filter(at -> file.getInt(at + ENTRY) == Bytes.crc32c(file.slice(at, ENTRY)))
                 .mapToObj(at -> new EntryId(file.getLong(at), file.getLong(at + Long.BYTES)))
                 .max(Comparator.comparingLong(EntryId::index))
                 .orElseThrow(() -> new CorruptionException(
@@ -61,6 +62,6 @@ final class CommitSlots {
         ByteBuffer slot = ByteBuffer.allocate(ENTRY + Integer.BYTES)
                 .putLong(entry.index())
                 .putLong(entry.term());
-        return slot.putInt(CheckedFile.checksum(slot.slice(0, ENTRY))).flip();
+        return slot.putInt(Bytes.crc32c(slot.slice(0, ENTRY))).flip();
     }
 }

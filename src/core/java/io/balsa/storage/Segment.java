@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.model.Bytes;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import java.io.Closeable;
@@ -12,7 +13,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * One file of the log: a header, consecutive batches of entries, and zeros up to the full size. A reused file has a few
@@ -94,9 +94,7 @@ final class Segment implements Closeable {
         }
 
         private static int checksum(ByteBuffer bytes) {
-            CRC32C crc = new CRC32C();
-            crc.update(bytes.slice(CHECKED_FROM, BODY - CHECKED_FROM));
-            return (int) crc.getValue();
+            return Bytes.crc32c(bytes.slice(CHECKED_FROM, BODY - CHECKED_FROM));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.model.Bytes;
 import io.balsa.model.CorruptEntryException;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
@@ -7,7 +8,6 @@ import io.balsa.model.Snapshot;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 
 /**
  * The header of a snapshot file: its cluster and group, the last included entry, and the configuration.
@@ -119,8 +119,6 @@ record SnapshotHeader(String clusterId, String group, Snapshot snapshot, boolean
     }
 
     private static int checksum(byte[] header) {
-        CRC32C crc = new CRC32C();
-        crc.update(header, CHECKED_FROM, header.length - CHECKED_FROM);
-        return (int) crc.getValue();
+        return Bytes.crc32c(ByteBuffer.wrap(header, CHECKED_FROM, header.length - CHECKED_FROM));
     }
 }

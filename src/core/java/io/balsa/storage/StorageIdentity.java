@@ -1,6 +1,7 @@
 package io.balsa.storage;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import io.balsa.model.FormatLevel;
 import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.NodeId;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * The owner of a data folder, in the file {@code identity.json}. It is written as the last step of creating the folder,
@@ -122,9 +122,8 @@ public record StorageIdentity(int formatVersion, String clusterId, String group,
                 + "  \"group\": \"" + escaped(group) + "\",\n"
                 + "  \"nodeId\": \"" + nodeId + "\",\n"
                 + "  \"storageId\": \"" + HexFormat.of().toHexDigits(storageId) + "\",\n";
-        CRC32C crc = new CRC32C();
-        crc.update(facts.getBytes(StandardCharsets.UTF_8));
-        return facts + "  \"checksum\": \"" + HexFormat.of().toHexDigits((int) crc.getValue()) + "\"\n}\n";
+        int crc = Bytes.crc32c(facts.getBytes(StandardCharsets.UTF_8));
+        return facts + "  \"checksum\": \"" + HexFormat.of().toHexDigits(crc) + "\"\n}\n";
     }
 
     private static StorageIdentity of(Matcher fields) {

@@ -1,6 +1,7 @@
 package io.balsa.storage;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * A file of the store's engine that belongs to a snapshot. An engine uses a name again for other bytes after a restart,
@@ -47,7 +47,7 @@ public record StoreFile(String name, long size, String hash) {
             out.writeLong(file.size);
             out.write(HexFormat.of().parseHex(file.hash));
         }
-        out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+        out.writeInt(Bytes.crc32c(bytes.toByteArray()));
         return bytes.toByteArray();
     }
 
@@ -57,7 +57,7 @@ public record StoreFile(String name, long size, String hash) {
      */
     static List<StoreFile> decode(String source, byte[] bytes) {
         int end = bytes.length - Integer.BYTES;
-        if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {
+        if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != Bytes.crc32c(ByteBuffer.wrap(bytes, 0, end))) {
             throw new CorruptionException(source, 0, "the checksum of the list of files does not match");
         }
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, 0, end))) {
@@ -77,11 +77,5 @@ public record StoreFile(String name, long size, String hash) {
         byte[] hash = new byte[HASH_BYTES];
         in.readFully(hash);
         return new StoreFile(name, size, HexFormat.of().formatHex(hash));
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

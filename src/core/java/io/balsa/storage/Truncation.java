@@ -1,11 +1,11 @@
 package io.balsa.storage;
 
+import io.balsa.model.Bytes;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * A truncation of the log (§5.3) that a crash cannot leave half done.
@@ -227,8 +227,6 @@ record Truncation(long segment, int position, ByteBuffer kept, int chain) {
     }
 
     private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(CHECKED_FROM, bytes.limit() - CHECKED_FROM));
-        return (int) crc.getValue();
+        return Bytes.crc32c(bytes.slice(CHECKED_FROM, bytes.limit() - CHECKED_FROM));
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.store;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -58,7 +59,8 @@ public record KeyRange(byte[] from, Optional<byte[]> to, boolean descending) {
 
     /** Returns the range that these keys have when a prefix is put before each. */
     KeyRange behind(byte[] prefix) {
-        return new KeyRange(join(prefix, from), to.map(key -> join(prefix, key)).or(() -> above(prefix)), descending);
+        return new KeyRange(
+                Bytes.join(prefix, from), to.map(key -> Bytes.join(prefix, key)).or(() -> above(prefix)), descending);
     }
 
     public boolean isEmpty() {
@@ -71,11 +73,5 @@ public record KeyRange(byte[] from, Optional<byte[]> to, boolean descending) {
 
     boolean endsAfter(byte[] key) {
         return to.isEmpty() || Arrays.compareUnsigned(key, to.get()) < 0;
-    }
-
-    public static byte[] join(byte[] prefix, byte[] key) {
-        byte[] joined = Arrays.copyOf(prefix, prefix.length + key.length);
-        System.arraycopy(key, 0, joined, prefix.length, key.length);
-        return joined;
     }
 }

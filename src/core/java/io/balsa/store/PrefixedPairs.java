@@ -1,5 +1,6 @@
 package io.balsa.store;
 
+import io.balsa.model.Bytes;
 import io.balsa.store.StoreView.Entry;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -27,7 +28,7 @@ class PrefixedPairs implements SortedPairs {
     }
 
     final byte[] whole(byte[] key) {
-        return KeyRange.join(prefix, key);
+        return Bytes.join(prefix, key);
     }
 
     /** Such pairs of a whole that can be changed. */

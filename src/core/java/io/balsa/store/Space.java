@@ -1,6 +1,7 @@
 package io.balsa.store;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import io.balsa.store.StoreView.Entry;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -49,7 +50,7 @@ public final class Space implements SortedPairs.Mutable {
     public Space(BufferedStore store, String machine) {
         byte[] name = machine.getBytes(StandardCharsets.UTF_8);
         this.store = store;
-        this.prefix = KeyRange.join(new byte[] {(byte) name.length}, name);
+        this.prefix = Bytes.join(new byte[] {(byte) name.length}, name);
     }
 
     /** Returns what a pair counts towards the quota on disk; 0 when the value is null. */
@@ -102,7 +103,7 @@ public final class Space implements SortedPairs.Mutable {
 
     @Override
     public byte[] find(byte[] key) {
-        return store.find(KeyRange.join(prefix, key));
+        return store.find(Bytes.join(prefix, key));
     }
 
     @Override
@@ -112,7 +113,7 @@ public final class Space implements SortedPairs.Mutable {
 
     @Override
     public byte[] exchange(byte[] key, byte[] value) {
-        byte[] whole = KeyRange.join(prefix, key);
+        byte[] whole = Bytes.join(prefix, key);
         byte[] before = store.find(whole);
         if (before != null || value != null) {
             assume(new Summary(
@@ -125,7 +126,7 @@ public final class Space implements SortedPairs.Mutable {
 
     /** Removes all pairs. */
     public void clear() {
-        iterate(KeyRange.ALL).forEachRemaining(entry -> store.write(KeyRange.join(prefix, entry.key()), null));
+        iterate(KeyRange.ALL).forEachRemaining(entry -> store.write(Bytes.join(prefix, entry.key()), null));
         assume(Summary.EMPTY);
     }
 

@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.balsa.model.Bytes;
 import io.balsa.store.KeyRange;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
@@ -115,7 +116,7 @@ public final class Table<K, V> {
          * @throws IllegalArgumentException when they are not of the types of those components
          */
         public Scan<K, V> withLeading(Object... components) {
-            byte[] leading = KeyRange.join(table.prefix, table.keys.encodeLeading(components));
+            byte[] leading = Bytes.join(table.prefix, table.keys.encodeLeading(components));
             return within(leading, Table.above(leading));
         }
 
@@ -179,7 +180,7 @@ public final class Table<K, V> {
     }
 
     private byte[] bytesOf(K key) {
-        return KeyRange.join(prefix, keys.encode(key));
+        return Bytes.join(prefix, keys.encode(key));
     }
 
     private K key(byte[] stored) {

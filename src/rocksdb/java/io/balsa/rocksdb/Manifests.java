@@ -1,12 +1,12 @@
 package io.balsa.rocksdb;
 
+import io.balsa.model.Bytes;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 
 /**
  * Checks the manifest of a checkpoint before RocksDB reads it. RocksDB takes some damage to that file for a torn end
@@ -44,9 +44,8 @@ final class Manifests {
         if (at + HEADER > bytes.limit() || end(bytes, at) > bytes.limit()) {
             return false;
         }
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.array(), at + TYPE_AT, end(bytes, at) - at - TYPE_AT);
-        return bytes.getInt(at) == Integer.rotateRight((int) crc.getValue(), 15) + MASK;
+        int crc = Bytes.crc32c(ByteBuffer.wrap(bytes.array(), at + TYPE_AT, end(bytes, at) - at - TYPE_AT));
+        return bytes.getInt(at) == Integer.rotateRight(crc, 15) + MASK;
     }
 
     private static int end(ByteBuffer bytes, int at) {

@@ -11,6 +11,7 @@ import io.balsa.coordination.CoordinationMachines;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.MalformedException;
 import io.balsa.model.Advice;
+import io.balsa.model.Bytes;
 import io.balsa.model.LogEntry;
 import io.balsa.model.MachineAddress;
 import io.balsa.model.Payload;
@@ -23,7 +24,6 @@ import io.balsa.show.EntryDetails;
 import io.balsa.show.EntryLine;
 import io.balsa.show.LogListing;
 import io.balsa.show.Output;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -169,9 +169,7 @@ final class LogVerbs {
 
         private static boolean changes(LogEntry entry, byte... keyPrefix) {
             return entry.payload() instanceof Payload.Command command
-                    && changedKeys(command.command()).stream()
-                            .anyMatch(key -> key.length >= keyPrefix.length
-                                    && Arrays.equals(key, 0, keyPrefix.length, keyPrefix, 0, keyPrefix.length));
+                    && changedKeys(command.command()).stream().anyMatch(key -> Bytes.startsWith(key, keyPrefix));
         }
 
         /** Returns the keys that a command writes; none when it is for another state machine. */

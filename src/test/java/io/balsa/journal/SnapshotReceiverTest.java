@@ -3,6 +3,7 @@ package io.balsa.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.it.fixture.LogLines;
+import io.balsa.model.Bytes;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
@@ -95,8 +96,8 @@ final class SnapshotReceiverTest {
         SnapshotStore.Chunk chunk = leader.store.chunk(LAST, offset, 100).orElseThrow();
         byte[] data = chunk.bytes();
         change.accept(data);
-        receiver.tell(new SnapshotReceiver.Take(new InstallSnapshot.Request(
-                LEADER, term, LAST, offset, data, InstallSnapshot.checksum(data), chunk.isLast())));
+        receiver.tell(new SnapshotReceiver.Take(
+                new InstallSnapshot.Request(LEADER, term, LAST, offset, data, Bytes.crc32c(data), chunk.isLast())));
         return raft.expectMessageClass(Local.ChunkTaken.class);
     }
 }

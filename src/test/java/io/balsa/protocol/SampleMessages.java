@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.Consistency;
+import io.balsa.model.Bytes;
 import io.balsa.model.DiskQuota;
 import io.balsa.model.EntryId;
 import io.balsa.model.History;
@@ -130,7 +131,7 @@ public final class SampleMessages {
                 new RequestVote.Response(SENDER, 3, true),
                 new PreVote.Request(SENDER, 4, LAST),
                 new PreVote.Response(SENDER, 4, false),
-                new InstallSnapshot.Request(SENDER, 3, LAST, 1L << 40, BYTES, InstallSnapshot.checksum(BYTES), true),
+                new InstallSnapshot.Request(SENDER, 3, LAST, 1L << 40, BYTES, Bytes.crc32c(BYTES), true),
                 new InstallSnapshot.Response(SENDER, 3, LAST, 5, InstallSnapshot.State.MISSED),
                 new TimeoutNow(SENDER, 3),
                 new Rpc.ReadIndex.Request(SENDER, 3, Long.MIN_VALUE),

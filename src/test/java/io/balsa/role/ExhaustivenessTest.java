@@ -5,6 +5,7 @@ import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
+import io.balsa.model.Bytes;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
 import io.balsa.model.Snapshot;
@@ -163,8 +164,8 @@ final class ExhaustivenessTest {
 
     private List<RaftMessage> ofSnapshots(long term) {
         byte[] data = {1};
-        InstallSnapshot.Request chunk = new InstallSnapshot.Request(
-                voiceOf(N2), term, new EntryId(9, 1), 1, data, InstallSnapshot.checksum(data), false);
+        InstallSnapshot.Request chunk =
+                new InstallSnapshot.Request(voiceOf(N2), term, new EntryId(9, 1), 1, data, Bytes.crc32c(data), false);
         Snapshot snapshot = SnapshotStoreTest.snapshot(1000, 1);
         return List.of(
                 chunk,

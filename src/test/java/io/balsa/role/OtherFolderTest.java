@@ -7,6 +7,7 @@ import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.measure.Measures;
+import io.balsa.model.Bytes;
 import io.balsa.model.EntryId;
 import io.balsa.model.Sender;
 import io.balsa.protocol.AdminRequest;
@@ -70,8 +71,8 @@ final class OtherFolderTest {
     void aServerThatReceivesASnapshotAccusesNobody() {
         byte[] chunk = {1};
         server.tell(hello(voiceOf(N2)));
-        server.tell(new InstallSnapshot.Request(
-                voiceOf(N3), 1, new EntryId(9, 1), 0, chunk, InstallSnapshot.checksum(chunk), false));
+        server.tell(
+                new InstallSnapshot.Request(voiceOf(N3), 1, new EntryId(9, 1), 0, chunk, Bytes.crc32c(chunk), false));
         server.tell(heartbeat(EntryId.NONE));
         server.tell(hello(OTHER));
 

@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.NodeConfig;
 import io.balsa.kv.KeyValueMachine;
+import io.balsa.model.Bytes;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.model.Sender;
@@ -76,8 +77,7 @@ final class RaftNodeTest {
         Sender sender = new Sender("test", "main", NodeId.of("n2"), NodeId.of("n1"), 1, 0);
         EntryId last = new EntryId(1_000_000, 9);
         byte[] part = {1, 2, 3};
-        InstallSnapshot.Request chunk =
-                new InstallSnapshot.Request(sender, 9, last, 0, part, InstallSnapshot.checksum(part), true);
+        InstallSnapshot.Request chunk = new InstallSnapshot.Request(sender, 9, last, 0, part, Bytes.crc32c(part), true);
 
         for (String path :
                 List.of("/archive", "/archive/snapshot-receiver", "/archive/log-reader", "/journal", "/applier")) {

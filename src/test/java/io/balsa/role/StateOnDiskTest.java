@@ -6,6 +6,7 @@ import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.KvCommand;
+import io.balsa.model.Bytes;
 import io.balsa.model.Configuration;
 import io.balsa.model.Decisions;
 import io.balsa.model.DiskQuota;
@@ -238,8 +239,8 @@ final class StateOnDiskTest {
             EntryId last = takeSnapshot(other);
             byte[] file = other.disk()
                     .bytes("snapshot/" + other.disk().list("snapshot").get(0));
-            server.tell(new InstallSnapshot.Request(
-                    voiceOf(N2), server.term(), last, 0, file, InstallSnapshot.checksum(file), true));
+            server.tell(
+                    new InstallSnapshot.Request(voiceOf(N2), server.term(), last, 0, file, Bytes.crc32c(file), true));
             return last;
         }
     }

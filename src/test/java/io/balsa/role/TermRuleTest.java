@@ -5,6 +5,7 @@ import static io.balsa.role.ServerHarness.N3;
 import static io.balsa.role.ServerHarness.voiceOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.model.Bytes;
 import io.balsa.model.EntryId;
 import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.InstallSnapshot;
@@ -42,13 +43,7 @@ final class TermRuleTest {
                 term -> new RequestVote.Request(voiceOf(N3), term, EntryId.NONE, true),
                 term -> new RequestVote.Response(voiceOf(N3), term, false),
                 term -> new InstallSnapshot.Request(
-                        voiceOf(N3),
-                        term,
-                        new EntryId(9, 1),
-                        0,
-                        new byte[1],
-                        InstallSnapshot.checksum(new byte[1]),
-                        false),
+                        voiceOf(N3), term, new EntryId(9, 1), 0, new byte[1], Bytes.crc32c(new byte[1]), false),
                 term -> new InstallSnapshot.Response(voiceOf(N3), term, new EntryId(9, 1), 0, State.MISSED),
                 term -> new PreVote.Response(voiceOf(N3), term, false),
                 term -> new Rpc.ReadIndex.Request(voiceOf(N3), term, 1),

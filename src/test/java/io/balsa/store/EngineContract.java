@@ -7,6 +7,7 @@ import static io.balsa.store.Pairs.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.model.Bytes;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.StorageFullException;
@@ -64,7 +65,7 @@ public abstract class EngineContract {
     /** Random bytes stay as they are in a compressed table. The key is the lowest, so that a manifest names it. */
     @Test
     void afterACompactionNoFileHasARemovedKeyOrAReplacedValue() throws IOException {
-        byte[] key = KeyRange.join(new byte[8], Pairs.noise(random, 32));
+        byte[] key = Bytes.join(new byte[8], Pairs.noise(random, 32));
         byte[] value = Pairs.noise(random, 32);
         byte[] other = {0, 0, 0, 0, 0, 0, 0, 1};
         engine.write(List.of(new StoreView.Entry(key, other), new StoreView.Entry(other, value))

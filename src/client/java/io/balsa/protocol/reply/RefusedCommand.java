@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Replaces the reply to a command that is committed and that no replica has applied, with the status {@link
- * Status#SETTLED}. Sessions keep it like a reply, so a repetition is refused too. A client of an older version takes it
- * as a reply that is no longer kept, and does not send the command again.
+ * Status#SETTLED}. Sessions keep it like a reply, so a repetition is refused too.
  *
  * @param used the size of the state when the command was refused, bytes, or the number of sessions that held
  *     something; 0 for a skipped command

@@ -1,6 +1,7 @@
 package io.balsa.tls.keys;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import io.balsa.threads.Log;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 
 /**
  * The content of some files, which are read again when they have changed. When reading fails, the old content stays in
@@ -113,9 +113,7 @@ public final class ReloadedFiles<T> {
 
     private static long checksum(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            CRC32C checksum = new CRC32C();
-            checksum.update(in.readNBytes(TlsFile.MOST_BYTES));
-            return checksum.getValue();
+            return Bytes.crc32c(in.readNBytes(TlsFile.MOST_BYTES));
         }
     }
 }

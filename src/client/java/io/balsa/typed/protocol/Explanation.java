@@ -3,6 +3,7 @@ package io.balsa.typed.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -20,7 +21,7 @@ public record Explanation(boolean ofCommand, byte[] request) {
     private static final String WRONG_SHARD = "wrong shard: ";
 
     public byte[] encode() {
-        return join(ofCommand ? OF_COMMAND : OF_QUERY, request);
+        return Bytes.join(ofCommand ? OF_COMMAND : OF_QUERY, request);
     }
 
     /** Returns nothing for any other query. */
@@ -32,7 +33,7 @@ public record Explanation(boolean ofCommand, byte[] request) {
 
     /** @param reason empty when the machine can read the request */
     public static byte[] reply(String reason) {
-        return join(REPLY, reason.getBytes(UTF_8));
+        return Bytes.join(REPLY, reason.getBytes(UTF_8));
     }
 
     /** Returns the reason for a request that the machine can read, but whose routing key is not its shard's. */
@@ -50,14 +51,8 @@ public record Explanation(boolean ofCommand, byte[] request) {
         return after(REPLY, reply).map(reason -> new String(reason, UTF_8));
     }
 
-    static byte[] join(byte[] mark, byte[] rest) {
-        byte[] joined = Arrays.copyOf(mark, mark.length + rest.length);
-        System.arraycopy(rest, 0, joined, mark.length, rest.length);
-        return joined;
-    }
-
     static Optional<byte[]> after(byte[] mark, byte[] bytes) {
-        return bytes.length >= mark.length && Arrays.equals(bytes, 0, mark.length, mark, 0, mark.length)
+        return Bytes.startsWith(bytes, mark)
                 ? Optional.of(Arrays.copyOfRange(bytes, mark.length, bytes.length))
                 : Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.balsa.typed.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import java.util.Optional;
 
 /**
@@ -22,7 +23,7 @@ public record JsonQuestion(Explanation about) {
      */
     public record Meaning(byte[] request, boolean hasDates) {
         public byte[] encode() {
-            return Explanation.join(hasDates ? WITH_DATES : WITHOUT_DATES, request);
+            return Bytes.join(hasDates ? WITH_DATES : WITHOUT_DATES, request);
         }
 
         /** Returns nothing for any other reply. */
@@ -34,7 +35,7 @@ public record JsonQuestion(Explanation about) {
     }
 
     public byte[] encode() {
-        return Explanation.join(QUERY, about.encode());
+        return Bytes.join(QUERY, about.encode());
     }
 
     /** Returns nothing for any other query. */

@@ -3,6 +3,7 @@ package io.balsa.typed.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import java.util.Optional;
 
 /**
@@ -15,7 +16,7 @@ public record RoutingQuestion(Explanation about) {
     private static final byte[] REPLY = "#routing key: ".getBytes(UTF_8);
 
     public byte[] encode() {
-        return Explanation.join(QUERY, about.encode());
+        return Bytes.join(QUERY, about.encode());
     }
 
     /** Returns nothing for any other query. */
@@ -24,7 +25,7 @@ public record RoutingQuestion(Explanation about) {
     }
 
     public static byte[] reply(String key) {
-        return Explanation.join(REPLY, key.getBytes(UTF_8));
+        return Bytes.join(REPLY, key.getBytes(UTF_8));
     }
 
     /** Returns nothing for any other reply. */

@@ -3,6 +3,7 @@ package io.balsa.typed.protocol;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import java.util.Arrays;
 
 /**
@@ -22,30 +23,20 @@ public final class WaitingQuery {
     private WaitingQuery() {}
 
     public static byte[] of(byte[] query) {
-        return marked(MARK, query);
+        return Bytes.join(MARK, query);
     }
 
     /** Marks a query that gets {@link #notReady} unless its condition holds. */
     public static byte[] onlyIfReady(byte[] query) {
-        return marked(ONLY_IF_READY, query);
-    }
-
-    private static byte[] marked(byte[] mark, byte[] query) {
-        byte[] marked = Arrays.copyOf(mark, mark.length + query.length);
-        System.arraycopy(query, 0, marked, mark.length, query.length);
-        return marked;
+        return Bytes.join(ONLY_IF_READY, query);
     }
 
     public static boolean isIn(byte[] query) {
-        return has(MARK, query) || isOnlyIfReady(query);
+        return Bytes.startsWith(query, MARK) || isOnlyIfReady(query);
     }
 
     public static boolean isOnlyIfReady(byte[] query) {
-        return has(ONLY_IF_READY, query);
-    }
-
-    private static boolean has(byte[] mark, byte[] query) {
-        return query.length >= mark.length && Arrays.equals(query, 0, mark.length, mark, 0, mark.length);
+        return Bytes.startsWith(query, ONLY_IF_READY);
     }
 
     /** Returns a query without its mark, if it has one. */

@@ -1,5 +1,6 @@
 package io.balsa.role.replication;
 
+import io.balsa.model.Bytes;
 import io.balsa.model.EntryId;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.Client;
@@ -67,7 +68,7 @@ final class SnapshotSender {
     }
 
     private void sendChunk(Local.ChunkRead chunk, byte[] data) {
-        int checksum = InstallSnapshot.checksum(data);
+        int checksum = Bytes.crc32c(data);
         boolean bulk = data.length > Client.SMALL;
         node.peers()
                 .sendData(

@@ -2,7 +2,7 @@ package io.balsa.typed.effect;
 
 import static io.balsa.machine.SessionMachine.NEVER;
 
-import io.balsa.store.KeyRange;
+import io.balsa.model.Bytes;
 import io.balsa.store.SortedPairs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -124,7 +124,7 @@ final class EffectSummary {
                 readers);
         return nextDatedTimer == NEVER && overflowBytes == 0 && handedOverBytes == 0
                 ? always
-                : KeyRange.join(always, Keys.bytesOf(nextDatedTimer, overflowBytes, handedOverBytes));
+                : Bytes.join(always, Keys.bytesOf(nextDatedTimer, overflowBytes, handedOverBytes));
     }
 
     private void read(ByteBuffer in) {

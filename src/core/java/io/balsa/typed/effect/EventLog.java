@@ -3,6 +3,7 @@ package io.balsa.typed.effect;
 import static io.balsa.machine.SessionMachine.NEVER;
 
 import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.model.Bytes;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import io.balsa.store.StoreView.Entry;
@@ -57,7 +58,7 @@ final class EventLog {
                             version | KeptEvents.WITH_DATE,
                             summary.date.at(entry.time()))
                     : Keys.bytesOf(summary.emitted, entry.index(), entry.time(), version);
-            pairs.exchange(Keys.of(Keys.EVENT, summary.newest), KeyRange.join(head, event));
+            pairs.exchange(Keys.of(Keys.EVENT, summary.newest), Bytes.join(head, event));
         }
     }
 

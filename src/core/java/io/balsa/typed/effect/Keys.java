@@ -1,5 +1,6 @@
 package io.balsa.typed.effect;
 
+import io.balsa.model.Bytes;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import io.balsa.store.StoreView.Entry;
@@ -33,11 +34,11 @@ final class Keys {
     private Keys() {}
 
     static byte[] of(byte kind, long... numbers) {
-        return KeyRange.join(new byte[] {kind}, bytesOf(numbers));
+        return Bytes.join(new byte[] {kind}, bytesOf(numbers));
     }
 
     static byte[] of(byte kind, byte[] rest) {
-        return KeyRange.join(new byte[] {kind}, rest);
+        return Bytes.join(new byte[] {kind}, rest);
     }
 
     static byte[] bytesOf(long... numbers) {

@@ -3,6 +3,7 @@ package io.balsa.typed.effect;
 import static io.balsa.machine.SessionMachine.NEVER;
 
 import io.balsa.model.ByteWriter;
+import io.balsa.model.Bytes;
 import io.balsa.model.SkipCause;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
@@ -202,6 +203,6 @@ final class MachineTimers {
     }
 
     private static byte[] keyOf(byte clock, long due, byte kind, byte[] id) {
-        return KeyRange.join(Keys.of(clock, due), Keys.of(kind, id));
+        return Bytes.join(Keys.of(clock, due), Keys.of(kind, id));
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.Sized;
 import io.balsa.model.ByteReader;
 import io.balsa.model.ByteWriter;
+import io.balsa.model.Bytes;
 import io.balsa.store.KeyRange;
 import io.balsa.store.SortedPairs;
 import io.balsa.typed.effect.Action.StashCommand;
@@ -183,7 +184,7 @@ final class Stash {
     private void write(Waiter waiter, byte[] value, byte[] mark, byte[] lease) {
         long index = waiter.ticket().index();
         pairs.exchange(Keys.of(Keys.COMMAND, index), value);
-        pairs.exchange(KeyRange.join(Keys.of(Keys.QUEUE, waiter.key()), Keys.bytesOf(index)), mark);
+        pairs.exchange(Bytes.join(Keys.of(Keys.QUEUE, waiter.key()), Keys.bytesOf(index)), mark);
         pairs.exchange(Keys.of(Keys.SESSION, waiter.session(), index), lease);
     }
 
@@ -202,7 +203,7 @@ final class Stash {
 
     private void keepAnswer(Ticket ticket, byte[] reply, long now) {
         long until = (now + ANSWER_KEPT) / EXPIRY_STEP * EXPIRY_STEP + EXPIRY_STEP;
-        byte[] answer = KeyRange.join(Keys.bytesOf(ticket.time(), until), reply);
+        byte[] answer = Bytes.join(Keys.bytesOf(ticket.time(), until), reply);
         long before = summary.answerBytes;
         pairs.exchange(Keys.of(Keys.ANSWER, ticket.index()), answer);
         expireAt(until, ticket.index());

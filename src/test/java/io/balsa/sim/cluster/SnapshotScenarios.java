@@ -1,6 +1,7 @@
 package io.balsa.sim.cluster;
 
 import io.balsa.config.Settings;
+import io.balsa.model.Bytes;
 import io.balsa.model.Configuration;
 import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
@@ -93,7 +94,7 @@ public final class SnapshotScenarios {
     public static InstallSnapshot.Request chunk(InstallSnapshot.Request as, byte[] file, int from, int to) {
         byte[] data = Arrays.copyOfRange(file, from, to);
         return new InstallSnapshot.Request(
-                as.sender(), as.term(), as.snapshot(), from, data, InstallSnapshot.checksum(data), to == file.length);
+                as.sender(), as.term(), as.snapshot(), from, data, Bytes.crc32c(data), to == file.length);
     }
 
     /** A request of this leader for this snapshot, with an empty chunk. */

@@ -1,6 +1,7 @@
 package io.balsa.sim.disk;
 
 import io.balsa.InternalApi;
+import io.balsa.model.Bytes;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.store.Engine;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * An open file of the {@link SimEngine}: sorted pairs, among them deletions, and a checksum of them all. It stays
@@ -67,7 +67,7 @@ public final class SimTable {
             out.writeInt(pair.getValue() == Engine.DELETED ? DELETION : pair.getValue().length);
             out.write(pair.getValue());
         }
-        out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+        out.writeInt(Bytes.crc32c(bytes.toByteArray()));
         try (Disk.File file = disk.open(name)) {
             file.write(ByteBuffer.wrap(bytes.toByteArray()), 0);
             file.truncate(bytes.size());
@@ -95,7 +95,9 @@ public final class SimTable {
         ByteBuffer bytes = ByteBuffer.allocate(size);
         file.readFully(bytes, 0);
         int end = size - Integer.BYTES;
-        if (end < Integer.BYTES || bytes.hasRemaining() || bytes.getInt(end) != checksum(bytes.array(), end)) {
+        if (end < Integer.BYTES
+                || bytes.hasRemaining()
+                || bytes.getInt(end) != Bytes.crc32c(ByteBuffer.wrap(bytes.array(), 0, end))) {
             throw new CorruptionException(name, 0, "the checksum does not match");
         }
         if (decoded.isEmpty()) {
@@ -117,12 +119,6 @@ public final class SimTable {
         byte[] taken = length == DELETION ? Engine.DELETED : new byte[length];
         bytes.get(taken);
         return taken;
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     void close() throws IOException {
