@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Where Balsa finds the defaults of its libraries, and the classes that settings name. Every start reads the defaults
@@ -84,6 +86,7 @@ public final class ClassPath {
         JarVersions.requireEqual();
         requireModules();
         PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
+        requireSlf4j2();
         ClassLoader loader = loader();
         try {
             return requireLibraries(ConfigFactory.defaultReferenceUnresolved(loader));
@@ -98,6 +101,16 @@ public final class ClassPath {
         ModulePath.problemOfCore().ifPresent(problem -> {
             throw new IncompatibleLibrariesException(problem);
         });
+    }
+
+    /** With an older one, a node would start, and fail at some line of its log. */
+    private static void requireSlf4j2() {
+        try {
+            Logger.class.getMethod("isEnabledForLevel", Level.class);
+        } catch (NoSuchMethodException | NoClassDefFoundError before2) {
+            throw new IncompatibleLibrariesException("Balsa needs SLF4J 2, and the class path has SLF4J 1. Upgrade"
+                    + " slf4j-api and your logging backend; mvn dependency:tree shows which library brings them");
+        }
     }
 
     private static Config requireLibraries(Config defaults) {

@@ -68,16 +68,17 @@ final class CrossChecks {
     private void sizes(Settings settings) {
         long frame = configReader.read(LARGE_FRAME, ValueType.SIZE);
         long command = settings.limits().maxCommandBytes();
-        fitsIntoFrame(COMMAND, command, frame);
-        fitsIntoFrame(CHUNK, settings.snapshots().chunkBytes(), frame);
-        fitsIntoFrame(BATCH, settings.replication().maxBatchBytes(), frame);
+        // What a command has stored must fit into an answer, which may have one envelope less than a frame.
+        fitsIntoFrame(COMMAND, command, 2 * ENVELOPE, frame);
+        fitsIntoFrame(CHUNK, settings.snapshots().chunkBytes(), ENVELOPE, frame);
+        fitsIntoFrame(BATCH, settings.replication().maxBatchBytes(), ENVELOPE, frame);
         fitsOneCommand(PENDING, settings.limits().maxPendingBytes(), command);
         fitsOneCommand(UNSYNCED, settings.storage().maxUnsyncedBytes(), command);
     }
 
-    private void fitsIntoFrame(String key, long bytes, long frame) {
-        String room = "at least " + ByteSize.exact(ENVELOPE) + " less than";
-        require(bytes + ENVELOPE <= frame, new Value(key, bytes), room, new Value(LARGE_FRAME, frame));
+    private void fitsIntoFrame(String key, long bytes, long spare, long frame) {
+        String room = "at least " + ByteSize.exact(spare) + " less than";
+        require(bytes + spare <= frame, new Value(key, bytes), room, new Value(LARGE_FRAME, frame));
     }
 
     private void fitsOneCommand(String key, long bytes, long command) {

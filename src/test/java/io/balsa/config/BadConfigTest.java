@@ -147,7 +147,7 @@ final class BadConfigTest {
             delimiter = '|',
             value = {
                 "raft.election-timeout.max = 700 ms | more than raft.election-timeout.min (700 ms)",
-                "raft.max-command-size = 4 MiB | at least 16 KiB less than ARTERY.maximum-large-frame-size (4 MiB)",
+                "raft.max-command-size = 4065 KiB | at least 32 KiB less than ARTERY.maximum-large-frame-size (4 MiB)",
                 "raft.max-pending = 512 KiB | at least raft.max-command-size (1 MiB)",
                 "raft.storage.max-unsynced = 512 KiB | at least raft.max-command-size (1 MiB)",
             })

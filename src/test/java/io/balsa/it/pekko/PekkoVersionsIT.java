@@ -171,6 +171,15 @@ final class PekkoVersionsIT {
     }
 
     @Test
+    void theSlf4jOfAnOlderOneIsRefusedAtEveryStart() throws Exception {
+        String newer = classPath("1.1.0");
+        Path old = Path.of("target/pekko-versions/1.0.3/slf4j-api-1.7.36.jar").toAbsolutePath();
+
+        assertThat(refusedStarts(old + File.pathSeparator + newer, "Balsa needs SLF4J 2"))
+                .containsExactly("node", "client", "extension", "own node", "own client");
+    }
+
+    @Test
     void aNewerOneRunsWithAWarningAndChecksFrames() throws Exception {
         try (JavaPrograms programs = new JavaPrograms(folder)) {
             programs.start("shop", command(classPath(newer()), Working.class, false));
