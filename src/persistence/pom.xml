@@ -68,13 +68,6 @@
       <artifactId>pekko-persistence-query_${scala.binary.version}</artifactId>
       <version>${pekko.version}</version>
     </dependency>
-    <!-- To count the members of an application that has it already. -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster_${scala.binary.version}</artifactId>
-      <version>${pekko.version}</version>
-      <optional>true</optional>
-    </dependency>
   </dependencies>
 
   <build>

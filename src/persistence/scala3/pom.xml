@@ -52,12 +52,6 @@
       <artifactId>pekko-persistence-query_3</artifactId>
       <version>${pekko-scala3.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster_3</artifactId>
-      <version>${pekko-scala3.version}</version>
-      <optional>true</optional>
-    </dependency>
   </dependencies>
 
   <build>

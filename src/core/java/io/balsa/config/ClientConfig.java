@@ -73,6 +73,7 @@ public record ClientConfig(
         ClientSettings settings = reader.client();
         reader.checkTls();
         configReader.read("raft.extension.survive-downing", ValueType.SWITCH);
+        configReader.read("raft.extension.single-node", ValueType.SWITCH);
         DoubtfulValues.check(configReader);
         configReader.warnings().forEach(warnings);
         configReader.throwIfInvalid();

@@ -24,10 +24,10 @@ import org.apache.pekko.coordination.lease.TimeoutSettings;
  * The Pekko extension: runs the node that {@code raft} in the application's configuration describes. Without a {@code
  * raft.node-id} the process is only a client of {@code raft.peers}.
  *
- * <p>The node has its own actor system, with its own port and threads. It transfers leadership and stops in the phase
- * {@code before-actor-system-terminate} of the application's {@code CoordinatedShutdown}, when singletons and shards
- * have released their leases. When Pekko Cluster has downed the application, the node keeps running, and the next actor
- * system in this process takes it over. When the node fails, the extension shuts the application's actor system down.
+ * <p>The node has its own actor system, with its own port and threads. It transfers leadership and stops after the
+ * application's last actor, and before that actor system counts as terminated. When Pekko Cluster has downed the
+ * application, the node keeps running, and the next actor system in this process takes it over. When the node fails,
+ * the extension shuts the application's actor system down.
  */
 public final class Balsa implements Extension, ConnectionSource {
     private static final Id ID = new Id();

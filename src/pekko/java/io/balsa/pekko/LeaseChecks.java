@@ -102,7 +102,9 @@ final class LeaseChecks {
     }
 
     private static Collection<String> peers(Config config) {
-        return ClientConfig.ofApplication(config).members().values();
+        return SingleNode.isMeant(config)
+                ? List.of()
+                : ClientConfig.ofApplication(config).members().values();
     }
 
     static List<String> warnings(Config config, TimeoutSettings timeouts) {

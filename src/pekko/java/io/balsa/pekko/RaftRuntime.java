@@ -66,8 +66,14 @@ final class RaftRuntime {
             Runtime.getRuntime().removeShutdownHook(survivor.hook);
             return survivor;
         }
+        if (SingleNode.isMeant(settings)) {
+            return of(SingleNode.start(system, single -> startNode(system, single)), settings);
+        }
         ClientConfig client = ClientConfig.ofApplication(ownConfig(settings));
-        return settings.hasPath("raft.node-id") ? startNode(system, settings) : startClient(client, settings);
+        SingleNode.requireNothingLeftBehind(settings);
+        return settings.hasPath("raft.node-id")
+                ? of(startNode(system, settings), settings)
+                : startClient(client, settings);
     }
 
     private static Config ownConfig(Config settings) {
@@ -76,14 +82,17 @@ final class RaftRuntime {
                 .withFallback(settings.getConfig("raft.extension").withOnlyPath("pekko"));
     }
 
-    private static RaftRuntime startNode(ExtendedActorSystem system, Config settings) {
+    private static Raft startNode(ExtendedActorSystem system, Config settings) {
         Config own = ownConfig(settings);
         StateMachine machine = new ConfiguredMachines(ClassPath.withDefaults(own))
                 .create(
                         system.settings().setup().get(BalsaSetup.class).map(BalsaSetup::createMachine),
                         system.dynamicAccess().classLoader(),
                         "on the class path, or pass a BalsaSetup");
-        Raft raft = Raft.start(own, machine);
+        return Raft.start(own, machine);
+    }
+
+    private static RaftRuntime of(Raft raft, Config settings) {
         RaftRuntime runtime = new RaftRuntime(settings, Optional.of(raft), raft.connection());
         raft.whenStopped().thenAccept(runtime::onNodeStopped);
         return runtime;
@@ -115,7 +124,8 @@ final class RaftRuntime {
     }
 
     /**
-     * Ends with an actor system, also with one that ends without a coordinated shutdown.
+     * Ends when the last actor of an actor system has stopped, also without a coordinated shutdown. The system counts
+     * as terminated only after that, so the process may exit then, or start the node again.
      *
      * @param closeLeases called while the cluster can still be reached; may be called twice
      */
@@ -123,21 +133,26 @@ final class RaftRuntime {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         application = Optional.of(shutdown);
         AtomicBoolean survives = new AtomicBoolean();
-        system.registerOnTermination((Runnable) () -> end(closeLeases.get(), survives.get()));
+        Runnable end = () -> {
+            closeLeases.get().toCompletableFuture().join();
+            if (!survives.get()) {
+                close();
+            }
+        };
+        system.registerOnTermination(end);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "stop-raft", () -> {
             boolean downed =
                     shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
-            survives.set(downed && node.isPresent() && settings.getBoolean(SURVIVES) && survive());
-            // The singletons and shards of a downed system may still run, so its leases last until it has terminated.
-            boolean later = survives.get() || (downed && node.isEmpty());
-            return later ? CompletableFuture.completedFuture(Done.done()) : end(closeLeases.get(), false);
+            survives.set(downed && isMember() && settings.getBoolean(SURVIVES) && survive());
+            // The newest callback runs first, and one of the application may exit, or start another actor system.
+            system.registerOnTermination(end);
+            return CompletableFuture.completedFuture(Done.done());
         });
     }
 
-    private CompletionStage<Done> end(CompletionStage<?> leasesClosed, boolean survives) {
-        CompletionStage<?> ended =
-                survives ? leasesClosed : leasesClosed.thenRunAsync(this::close, RaftRuntime::onOwnThread);
-        return ended.thenApply(closed -> Done.done());
+    /** Returns whether other nodes may need this process for their majority. */
+    private boolean isMember() {
+        return settings.hasPath("raft.node-id");
     }
 
     /** Returns false when the process is ending, or the node has stopped. */
@@ -170,10 +185,5 @@ final class RaftRuntime {
         if (!connection.isClosed() || node.isPresent()) {
             node.ifPresentOrElse(Raft::close, connection::close);
         }
-    }
-
-    /** Closing blocks, and the dispatchers of the application may have ended. */
-    private static void onOwnThread(Runnable task) {
-        new Thread(task, "close-raft").start();
     }
 }

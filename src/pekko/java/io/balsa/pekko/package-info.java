@@ -2,7 +2,8 @@
  * Balsa in a Pekko application. Begin with the extension {@link io.balsa.pekko.Balsa}.
  *
  * <pre>
- * the node      RaftRuntime starts and ends it, in an actor system of its own; BalsaSetup passes a state machine
+ * the node      RaftRuntime starts and ends it, in an actor system of its own; BalsaSetup passes a state machine.
+ *               SingleNode, with its LocalPort and OnlyMember, is that of an application which names no cluster
  * actors        MachineActor has the protocol of typed machines; MachineRequests and EventSubscriptionActor serve it.
  *               KeyValueActor puts and gets. BalsaMessages is for bytes; RequestActors and SubscriptionActor serve it
  * streams       BalsaStreams

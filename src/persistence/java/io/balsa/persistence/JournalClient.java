@@ -1,7 +1,6 @@
 package io.balsa.persistence;
 
 import com.typesafe.config.Config;
-import io.balsa.InternalApi;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.UnavailableException;
@@ -11,7 +10,6 @@ import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import io.balsa.typed.TypedClient;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,42 +18,30 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.event.LoggingAdapter;
 
 /**
- * The way from the plug-ins of one actor system to the state machine: through the extension {@link Balsa}, or through a
- * {@link SingleNode}. No request throws. Their stages complete on Balsa's thread for callbacks, where no serializer may
- * run.
+ * The way from the plug-ins of one actor system to the state machine, through the extension {@link Balsa}. No request
+ * throws. Their stages complete on Balsa's thread for callbacks, where no serializer may run.
  */
-@InternalApi
-public final class JournalClient implements Extension {
+final class JournalClient implements Extension {
     private static final Id ID = new Id();
 
     /** The most bytes that a command takes if it could be split, so that other commands need not wait long. */
     private static final int LARGEST_BATCH = 256 * 1024;
-
-    private static final String LEFT_BEHIND = "The journal of the single node in {} is not used, because the"
-            + " application names a cluster. Restore a backup of it into that cluster, or delete the folder";
 
     private static final String NOT_STARTED = "The journal has not answered yet: {}. It starts once every node runs"
             + " with raft.machines.journal = \"{}\"{}";
 
     private final AtomicBoolean isFirstOutcome = new AtomicBoolean(true);
     private final LoggingAdapter log;
+    private final boolean namesACluster;
     private final boolean isOnlyAClient;
-    private final Optional<SingleNode> single;
     private final Connection connection;
     private final TypedClient machine;
     private final int batchBytes;
 
-    /** For {@code pekko.extensions}. */
-    public static final class Id extends AbstractExtensionId<JournalClient> implements ExtensionIdProvider {
-        @Override
-        public Id lookup() {
-            return ID;
-        }
-
+    private static final class Id extends AbstractExtensionId<JournalClient> {
         @Override
         public JournalClient createExtension(ExtendedActorSystem system) {
             return new JournalClient(system);
@@ -65,18 +51,17 @@ public final class JournalClient implements Extension {
     private JournalClient(ExtendedActorSystem system) {
         Config config = system.settings().config();
         log = system.log();
-        single = SingleNode.namesACluster(config) ? Optional.empty() : Optional.of(new SingleNode(system));
-        if (single.isEmpty()) {
-            SingleNode.leftBehind(config).ifPresent(folder -> log.warning(LEFT_BEHIND, folder));
-        }
-        isOnlyAClient = single.isEmpty()
-                && !config.hasPath("raft.node-id")
-                && config.getString("raft.discovery.address").isEmpty();
-        connection = single.isPresent()
-                ? single.get().node().connection()
-                : Balsa.get(system).connection();
+        connection = Balsa.get(system).connection();
+        namesACluster = config.hasPath("raft.cluster-id");
+        isOnlyAClient = !mayBeMember(config);
         machine = TypedClient.of(connection.machine(JournalMachine.NAME), JournalMachine.CODECS);
         batchBytes = (int) Math.min(LARGEST_BATCH, config.getBytes("raft.max-command-size") / 4);
+    }
+
+    /** Returns whether the process may be one of the nodes of a cluster. */
+    static boolean mayBeMember(Config config) {
+        return config.hasPath("raft.node-id")
+                || !config.getString("raft.discovery.address").isEmpty();
     }
 
     static JournalClient of(ClassicActorSystemProvider system) {
@@ -102,7 +87,6 @@ public final class JournalClient implements Extension {
 
     private <R> CompletionStage<R> request(Supplier<CompletionStage<R>> send) {
         try {
-            single.ifPresent(SingleNode::requireOnlyMember);
             return isFirstOutcome.get() ? send.get().whenComplete(this::onFirstOutcome) : send.get();
         } catch (IllegalArgumentException | IllegalStateException unsent) {
             return CompletableFuture.failedFuture(unsent);
@@ -111,7 +95,7 @@ public final class JournalClient implements Extension {
 
     /** The client cannot tell a node that is not set up from one that is busy or down, so its error may mislead. */
     private void onFirstOutcome(Object reply, Throwable failure) {
-        if (isFirstOutcome.getAndSet(false) && failure != null && single.isEmpty()) {
+        if (isFirstOutcome.getAndSet(false) && failure != null && namesACluster && !connection.isClosed()) {
             log.warning(
                     NOT_STARTED,
                     Stages.causeOf(failure).getMessage(),

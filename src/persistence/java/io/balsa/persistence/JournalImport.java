@@ -31,8 +31,6 @@ import scala.jdk.javaapi.OptionConverters;
 
 /** Copies another journal into Balsa through Pekko's queries. No entity may run meanwhile, on either journal. */
 public final class JournalImport {
-    static final String JOURNAL = "pekko.persistence.balsa.journal";
-
     private static final String WRITER = "import";
     private static final int ENTITIES_AT_ONCE = 16;
 
@@ -47,7 +45,7 @@ public final class JournalImport {
         this.system = system;
         this.events = new Events(system);
         this.snapshots = new Snapshots(system);
-        this.adapters = Persistence.get(system).adaptersFor(JOURNAL);
+        this.adapters = Persistence.get(system).adaptersFor(Section.JOURNAL);
         this.tagger = tagger;
     }
 

@@ -48,7 +48,7 @@ final class NewestSnapshot extends AbstractPersistentActor {
 
     @Override
     public String journalPluginId() {
-        return JournalImport.JOURNAL;
+        return Section.JOURNAL;
     }
 
     @Override

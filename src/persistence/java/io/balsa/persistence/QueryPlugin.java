@@ -12,7 +12,8 @@ public final class QueryPlugin implements ReadJournalProvider {
     private final EventQueries queries;
     private final Persistence persistence;
 
-    public QueryPlugin(ExtendedActorSystem system, Config settings) {
+    public QueryPlugin(ExtendedActorSystem system, Config settings, String path) {
+        new Section(path, settings).requireUsable();
         this.persistence = Persistence.get(system);
         this.queries = new EventQueries(system, persistence.adaptersFor(settings.getString("write-plugin")));
     }

@@ -1,5 +1,6 @@
 package io.balsa.persistence;
 
+import com.typesafe.config.Config;
 import io.balsa.InternalApi;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import scala.runtime.BoxedUnit;
 @InternalApi
 public final class SnapshotPlugin extends SnapshotStore {
     private final Snapshots snapshots = new Snapshots(context().system());
+    private final Section section;
 
     /**
      * Whether the next deletion is Pekko's clean-up after a failed save. A failed save leaves nothing incomplete here,
@@ -24,14 +26,24 @@ public final class SnapshotPlugin extends SnapshotStore {
      */
     private boolean isCleaningUp;
 
+    public SnapshotPlugin(Config settings, String path) {
+        section = new Section(path, settings);
+    }
+
+    /** A failure of the constructor would reach an entity only as a timeout. */
+    private Snapshots snapshots() {
+        section.requireUsable();
+        return snapshots;
+    }
+
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-        return Stages.future(snapshots.load(criteriaOf(persistenceId, criteria)));
+        return Stages.future(snapshots().load(criteriaOf(persistenceId, criteria)));
     }
 
     @Override
     public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-        return Stages.future(snapshots.save(metadata, snapshot));
+        return Stages.future(snapshots().save(metadata, snapshot));
     }
 
     /** The timestamp 0 matches any. */
@@ -43,13 +55,14 @@ public final class SnapshotPlugin extends SnapshotStore {
         }
         long number = metadata.sequenceNr();
         long time = metadata.timestamp();
-        return Stages.future(snapshots.delete(
-                new Criteria(metadata.persistenceId(), number, number, time, time == 0 ? Long.MAX_VALUE : time)));
+        return Stages.future(snapshots()
+                .delete(new Criteria(
+                        metadata.persistenceId(), number, number, time, time == 0 ? Long.MAX_VALUE : time)));
     }
 
     @Override
     public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-        return Stages.future(snapshots.delete(criteriaOf(persistenceId, criteria)));
+        return Stages.future(snapshots().delete(criteriaOf(persistenceId, criteria)));
     }
 
     /** Pekko calls this with the failure of a save, immediately before its clean-up. */

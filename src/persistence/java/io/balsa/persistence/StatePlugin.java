@@ -1,5 +1,6 @@
 package io.balsa.persistence;
 
+import com.typesafe.config.Config;
 import io.balsa.InternalApi;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.Persistence;
@@ -12,7 +13,8 @@ public final class StatePlugin implements DurableStateStoreProvider {
     private final States states;
     private final Persistence persistence;
 
-    public StatePlugin(ExtendedActorSystem system) {
+    public StatePlugin(ExtendedActorSystem system, Config settings, String path) {
+        new Section(path, settings).requireUsable();
         this.states = new States(system);
         this.persistence = Persistence.get(system);
     }

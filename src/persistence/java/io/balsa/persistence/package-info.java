@@ -9,7 +9,7 @@
  * <pre>
  * Pekko's interfaces   JournalPlugin   SnapshotPlugin   StatePlugin   QueryPlugin    convert types, and nothing else
  * what they do         Events          Snapshots        States        EventQueries   serialize, batch and page
- * the cluster          JournalClient, with SingleNode; the package machine on the nodes
+ * the cluster          JournalClient, which EarlyStart may start; the package machine on the nodes
  * </pre>
  *
  * <p>Balsa may reorder commands that are in flight, so {@code Turns} sends one request at a time for each entity.

@@ -17,7 +17,7 @@ import scala.Option;
 final class ClassicEntity {
     private final TestKit probe;
     private final ActorRef actor;
-    private final Recovered recovered;
+    private Recovered recovered;
 
     /** @param snapshot null if none was offered */
     record Recovered(SnapshotOffer snapshot, List<Object> events, long lastSequenceNr) {}
@@ -35,14 +35,20 @@ final class ClassicEntity {
         probe = new TestKit(system.classicSystem());
         actor = probe.childActorOf(
                 Props.create(Persistent.class, () -> new Persistent(id, journal, snapshots, probe.getRef())));
-        recovered = expect(Recovered.class);
     }
 
     static ClassicEntity recover(ActorSystem<?> system, String id) {
-        return new ClassicEntity(system, id, "", "");
+        return recover(system, id, "", "");
     }
 
     static ClassicEntity recover(ActorSystem<?> system, String id, String journal, String snapshots) {
+        ClassicEntity entity = start(system, id, journal, snapshots);
+        entity.recovered = entity.expect(Recovered.class);
+        return entity;
+    }
+
+    /** Does not wait for the recovery, whose outcome is the first message to expect. */
+    static ClassicEntity start(ActorSystem<?> system, String id, String journal, String snapshots) {
         return new ClassicEntity(system, id, journal, snapshots);
     }
 

@@ -16,7 +16,6 @@ import io.balsa.persistence.ClassicEntity.Stored;
 import io.balsa.persistence.machine.JournalMachine;
 import io.balsa.testkit.TestCluster;
 import io.balsa.testkit.TestNode;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -79,7 +78,6 @@ final class JournalFaultsTest {
 
     @Test
     void aClientOfNodesWithoutTheStateMachineSaysWhatIsMissing() throws Exception {
-        Files.createDirectory(folder.resolve("local"));
         try (TestCluster cluster = TestCluster.startSingleNode();
                 LogLines log = new LogLines(Level.WARN)) {
             system = Applications.start(folder, PekkoApplications.clientOf(cluster));
@@ -88,7 +86,7 @@ final class JournalFaultsTest {
                             () -> Applications.all(Applications.queries(system).currentPersistenceIds(), system))
                     .hasRootCauseInstanceOf(RefusedException.class);
 
-            for (String hint : List.of(JournalMachine.class.getName(), "no raft.node-id", "local is not used")) {
+            for (String hint : List.of(JournalMachine.class.getName(), "no raft.node-id")) {
                 log.await(hint);
             }
         }

@@ -1,6 +1,7 @@
 package io.balsa.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.persistence.ClassicEntity.Failed;
@@ -12,12 +13,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotSuccess;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,12 +31,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** The journal and the snapshot store under a classic actor, for what Pekko's TCK leaves out. */
 final class JournalPluginTest {
     private static final int MIB = 1024 * 1024;
+    private static final String COPIES = """
+            copied = ${pekko.persistence.balsa.journal}
+            confirmed = ${copied} { shares-data = on }
+            tenant = ${confirmed} { raft.data-dir = tenant }
+            copied-snapshots = ${pekko.persistence.balsa.snapshot}
+            copied-state = ${pekko.persistence.balsa.state}
+            copied-query = ${pekko.persistence.balsa.query}
+            """;
 
     private static ActorSystem<Void> system;
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        system = Applications.start(folder, "");
+        system = Applications.start(folder, COPIES);
     }
 
     @AfterAll
@@ -71,6 +84,41 @@ final class JournalPluginTest {
         assertThat(writer.expect(Rejected.class).cause()).isInstanceOf(NotSerializableException.class);
         writer.expect(Stored.class);
         assertThat(entity("rejected").recovered()).isEqualTo(new Recovered(null, List.of("before", "after"), 5));
+    }
+
+    @Test
+    void aTagThatIsTooLongIsRejected() {
+        ClassicEntity writer = entity("tagged").act(actor -> {
+            actor.write(List.of(new Tagged("refused", Set.of("€".repeat(30_000)))));
+            actor.write(List.of("after"));
+        });
+
+        assertThat(writer.expect(Rejected.class).cause()).hasMessageContaining("up to 65,535 bytes");
+        writer.expect(Stored.class);
+    }
+
+    @Test
+    void aCopiedSectionSharesTheDataOnlyIfItSaysSo() {
+        entity("shared").persist("event");
+
+        assertThat(ClassicEntity.recover(system, "shared", "confirmed", "")
+                        .recovered()
+                        .events())
+                .containsExactly("event");
+        assertThat(failureOfRecovery("copied", "")).hasMessageContaining("set copied.shares-data = on");
+        assertThat(failureOfRecovery("tenant", "")).hasMessageContaining("tenant.raft has no effect");
+        assertThat(failureOfRecovery("", "copied-snapshots")).hasMessageContaining("copied-snapshots.shares-data");
+        assertThatThrownBy(() -> PersistenceQuery.get(system).getReadJournalFor(BalsaReadJournal.class, "copied-query"))
+                .hasStackTraceContaining("copied-query.shares-data");
+        assertThatThrownBy(() -> DurableStateStoreRegistry.get(system)
+                        .getDurableStateStoreFor(JavaStateStore.class, "copied-state"))
+                .hasStackTraceContaining("copied-state.shares-data");
+    }
+
+    private static Throwable failureOfRecovery(String journal, String snapshots) {
+        return ClassicEntity.start(system, "shared", journal, snapshots)
+                .expect(Failed.class)
+                .cause();
     }
 
     @Test

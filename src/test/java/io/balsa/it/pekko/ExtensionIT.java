@@ -20,9 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,19 +75,23 @@ final class ExtensionIT {
     }
 
     @Test
-    void theNodeServesUntilPekkoClusterHasEndedAndStopsBeforeTheApplication() {
+    void theNodeServesTheLastActorAndStopsBeforeTheApplicationHasTerminated() {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, COUNTER)) {
             ActorSystem<Void> first = applications.startServed(0);
             Raft raft = Balsa.get(first).raft();
             Waiting.join(raft.submit(COMMAND));
-            CoordinatedShutdown.get(first)
-                    .addTask(
-                            CoordinatedShutdown.PhaseClusterShutdown(),
-                            "write",
-                            () -> raft.submit(COMMAND).thenApply(applied -> Done.done()));
+            Behavior<Void> last = Behaviors.receive((context, none) -> Behaviors.same(), (context, stopped) -> {
+                Waiting.join(raft.submit(COMMAND));
+                return Behaviors.same();
+            });
+            first.systemActorOf(last, "last", Props.empty());
+            CompletableFuture<Boolean> hasStopped = new CompletableFuture<>();
+            first.classicSystem().registerOnTermination((Runnable)
+                    () -> hasStopped.complete(raft.connection().isClosed()));
 
             PekkoApplications.stop(first);
 
+            assertThat(hasStopped).isCompletedWithValue(true);
             assertThat(count(Balsa.get(applications.startServed(0)))).isEqualTo(2);
             assertThat(Waiting.join(raft.whenStopped())).isTrue();
         }

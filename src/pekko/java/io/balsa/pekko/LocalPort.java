@@ -1,4 +1,4 @@
-package io.balsa.persistence;
+package io.balsa.pekko;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +18,7 @@ record LocalPort(int number, Path file) {
             try {
                 return new LocalPort(free(host, 0), file);
             } catch (IOException none) {
-                throw new UncheckedIOException("no port of " + host + " is free for the node of the journal", none);
+                throw new UncheckedIOException("no port of " + host + " is free for the single node", none);
             }
         }
     }

@@ -1,11 +1,8 @@
-package io.balsa.persistence;
+package io.balsa.pekko;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.Raft;
-import io.balsa.kv.KeyValueMachine;
-import io.balsa.machine.NamedMachines;
-import io.balsa.persistence.machine.JournalMachine;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,21 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.actor.ExtendedActorSystem;
 
 /**
  * The node of an application that names no cluster. Two instances of such an application would each have their own
- * journal, and run the same entities unnoticed. So it does not start where a cluster seems to be meant, and it serves
- * no Pekko Cluster of several members. Its port is for tools, and serves only those that can read the secret in its
- * folder.
+ * journal and leases, and run the same entities unnoticed. So it does not start where a cluster seems to be meant, and
+ * it serves no Pekko Cluster of several members. Its port is for tools, and serves only those that can read the secret
+ * in its folder.
  */
 final class SingleNode {
+    static final String NEXT_STEP = "set raft.cluster-id with raft.peers or raft.discovery";
+
+    private static final String ALLOWED = "raft.extension.single-node";
     private static final String NAME = "local";
     private static final String HOST = "127.0.0.1";
-    private static final String NEXT_STEP = "set raft.cluster-id with raft.peers or raft.discovery";
 
     /** An application with any of these settings means a cluster. The extension says what else that needs. */
     private static final List<String> OF_A_CLUSTER = List.of(
@@ -68,30 +66,31 @@ final class SingleNode {
             "VCAP_APPLICATION",
             "DYNO");
 
-    private final ActorSystem system;
-    private final boolean isInPekkoCluster;
-    private final Raft node;
+    private SingleNode() {}
 
-    private enum ShutdownReason implements CoordinatedShutdown.Reason {
-        JOURNAL_FAILED
+    /** Returns whether an application with this configuration runs a single node. */
+    static boolean isMeant(Config config) {
+        return config.getBoolean(ALLOWED) && !namesACluster(config);
     }
 
-    /** Starts the node, which stops after the actor system. */
-    SingleNode(ActorSystem system) {
+    /** @param start starts a node from its section {@code raft} */
+    static Raft start(ExtendedActorSystem system, Function<Config, Raft> start) {
         Config config = system.settings().config();
         requireAlone(config, System.getenv());
-        Path folder = Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
+        Path folder = folderIn(config);
         LocalPort port = LocalPort.choose(HOST, folder.resolveSibling(NAME + ".port"));
         String address = HOST + ":" + port.number();
         Path secret = secretIn(folder);
-        this.system = system;
-        this.isInPekkoCluster = system.settings().HasCluster();
-        this.node = Raft.start(
-                settings(config, address, secret),
-                NamedMachines.of(new KeyValueMachine()).with(JournalMachine.NAME, new JournalMachine()));
-        system.registerOnTermination((Runnable) node::close);
-        node.whenStopped().thenAccept(this::onStopped);
-        port.remember();
+        Raft node = start.apply(settings(config, address, secret));
+        try {
+            port.remember();
+            if (system.settings().HasCluster()) {
+                OnlyMember.watch(system, node.connection());
+            }
+        } catch (RuntimeException failed) {
+            node.close();
+            throw failed;
+        }
         system.log()
                 .warning(
                         "Balsa keeps the journal on a single node in {}. It is not replicated, and no other instance"
@@ -100,6 +99,11 @@ final class SingleNode {
                         address,
                         secret,
                         NEXT_STEP);
+        return node;
+    }
+
+    private static Path folderIn(Config config) {
+        return Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
     }
 
     private static Path secretIn(Path folder) {
@@ -112,18 +116,27 @@ final class SingleNode {
         }
     }
 
-    static boolean namesACluster(Config config) {
+    private static boolean namesACluster(Config config) {
         return OF_A_CLUSTER.stream()
                 .anyMatch(key -> config.hasPath(key)
                         && !UNSET.contains(config.getValue(key).unwrapped()));
     }
 
-    /** Returns the folder of an earlier single node, for an application that now names a cluster. */
-    static Optional<Path> leftBehind(Config config) {
-        Path folder = Path.of(config.getString("raft.data-dir"), NAME).toAbsolutePath();
+    /**
+     * Checks an application that names a cluster, whose entities would recover as empty there.
+     *
+     * @throws IllegalStateException when it has run a single node before
+     */
+    static void requireNothingLeftBehind(Config config) {
+        Path folder = folderIn(config);
         boolean isInUse = config.hasPath("raft.node-id")
                 && config.getString("raft.node-id").equals(NAME);
-        return Optional.of(folder).filter(old -> !isInUse && old.toFile().isDirectory());
+        if (config.getBoolean(ALLOWED) && !isInUse && hasNode(folder.toFile(), config)) {
+            throw new IllegalStateException("The application names a Balsa cluster, but " + folder + " has the journal"
+                    + " of its single node, which that cluster does not see. Restore a backup of it into the cluster,"
+                    + " as \"From the single node\" in the manual describes. When that is done, or if you do not need"
+                    + " the journal, move the folder out of raft.data-dir");
+        }
     }
 
     /** @throws IllegalStateException when the application seems to be one of several instances */
@@ -145,11 +158,14 @@ final class SingleNode {
     }
 
     private static Optional<File> folderOfMember(Config config) {
-        String identity = config.getString("raft.group") + "/identity.json";
         return Stream.ofNullable(new File(config.getString("raft.data-dir")).listFiles())
                 .flatMap(Stream::of)
-                .filter(folder -> !folder.getName().equals(NAME) && new File(folder, identity).exists())
+                .filter(folder -> !folder.getName().equals(NAME) && hasNode(folder, config))
                 .findFirst();
+    }
+
+    private static boolean hasNode(File folder, Config config) {
+        return new File(folder, config.getString("raft.group") + "/identity.json").exists();
     }
 
     private static Config settings(Config application, String address, Path secret) {
@@ -165,32 +181,8 @@ final class SingleNode {
                 "raft.membership.listen-before-founding",
                 "off",
                 "raft.warmup",
-                "off",
-                "pekko.jvm-shutdown-hooks",
-                "off",
-                "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook",
                 "off");
-        return ConfigFactory.parseMap(own, "the single node of the journal")
-                .withFallback(application.withOnlyPath("raft").withoutPath("raft.tls"))
-                .withFallback(application.getConfig("raft.extension").withOnlyPath("pekko"));
-    }
-
-    private void onStopped(boolean wasClosed) {
-        if (!wasClosed) {
-            system.log().error("The node of the journal has failed, so the application shuts down");
-            CoordinatedShutdown.get(system).runAll(ShutdownReason.JOURNAL_FAILED);
-        }
-    }
-
-    Raft node() {
-        return node;
-    }
-
-    /** @throws IllegalStateException while the Pekko Cluster has other members, which have other journals */
-    void requireOnlyMember() {
-        if (isInPekkoCluster && Cluster.get(system).state().members().size() > 1) {
-            throw new IllegalStateException("this Pekko Cluster has several members, but the journal is on a single"
-                    + " node that only this member sees; on all members, " + NEXT_STEP);
-        }
+        return ConfigFactory.parseMap(own, "the single node")
+                .withFallback(application.withOnlyPath("raft").withoutPath("raft.tls"));
     }
 }

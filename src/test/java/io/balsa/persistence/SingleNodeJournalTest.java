@@ -5,78 +5,30 @@ import static java.nio.file.attribute.PosixFilePermission.OWNER_EXECUTE;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.cli.InProcessClient.Ended;
 import io.balsa.client.Connection;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.pekko.Balsa;
 import io.balsa.persistence.ClassicEntity.Failed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Instances that have forgotten their peers do not pass for a cluster. */
-final class SingleNodeGuardsTest {
-    private static Config config(String settings) {
-        return ConfigFactory.parseString(settings).withFallback(ConfigFactory.defaultReference());
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "cluster-id = shop",
-                "node-id = a",
-                "peers.a = \"a:1\"",
-                "discovery.address = \"a-{n}:1\"",
-                "join = on",
-                "tls.enabled = on",
-                "tls.secret-file = secret",
-                "client.endpoints = [\"http://a\"]",
-                "client.token-file = token"
-            })
-    void aSettingOfAClusterRulesOutTheSingleNode(String setting) {
-        assertThat(SingleNode.namesACluster(config("raft." + setting))).isTrue();
-        assertThat(SingleNode.namesACluster(config("raft.data-dir = journal"))).isFalse();
-    }
-
-    /** A system property or a variable is always a text. */
-    @Test
-    void aSettingThatIsSwitchedOffNamesNoCluster() {
-        assertThat(SingleNode.namesACluster(config("raft { tls.enabled = \"false\", join = no }")))
-                .isFalse();
-    }
-
-    @Test
-    void itDoesNotStartBesideTheFolderOfAMember(@TempDir Path folder) throws IOException {
-        Config config = config("").withValue("raft.data-dir", ConfigValueFactory.fromAnyRef(folder.toString()));
-        Files.createFile(Files.createDirectories(folder.resolve("local/main")).resolve("identity.json"));
-        Files.createDirectories(folder.resolve("pictures/main"));
-        assertThatCode(() -> SingleNode.requireAlone(config, Map.of())).doesNotThrowAnyException();
-
-        Files.createFile(Files.createDirectories(folder.resolve("node-1/main")).resolve("identity.json"));
-
-        assertThatThrownBy(() -> SingleNode.requireAlone(config, Map.of()))
-                .hasMessageContainingAll("node-1", "raft.peers");
-    }
-
+/** The journal of an application that names no cluster. */
+@Tag("long")
+final class SingleNodeJournalTest {
     /** At another address, a node raises the alarm address-differs, and scripts no longer find it. */
     @Test
-    @Tag("long")
     void itKeepsItsAddressAfterARestart(@TempDir Path folder) {
         String first = addressOfOneStart(folder);
 
@@ -84,7 +36,6 @@ final class SingleNodeGuardsTest {
     }
 
     @Test
-    @Tag("long")
     void onlyToolsThatCanReadItsFolderReachIt(@TempDir Path folder) throws IOException {
         ActorSystem<Void> system = Applications.start(folder, "raft.tls { enabled = off, trust-store = unused.pem }");
         try {
@@ -114,9 +65,9 @@ final class SingleNodeGuardsTest {
     }
 
     private static String addressOfOneStart(Path folder) {
-        ActorSystem<Void> system = Applications.start(folder, ConfigFactory.empty());
+        ActorSystem<Void> system = Applications.start(folder, "");
         try {
-            Connection node = new SingleNode(system.classicSystem()).node().connection();
+            Connection node = Balsa.get(system).connection();
             return Waiting.join(node.runtime().servers()).get(0);
         } finally {
             PekkoApplications.stop(system);
@@ -124,19 +75,6 @@ final class SingleNodeGuardsTest {
     }
 
     @Test
-    void itStartsOnAPlatformOrBesideMisplacedPeersOnlyOnRequest() {
-        Map<String, String> pod = Map.of("KUBERNETES_SERVICE_HOST", "kubernetes");
-
-        assertThatThrownBy(() -> SingleNode.requireAlone(config(""), pod))
-                .hasMessageContainingAll("KUBERNETES_SERVICE_HOST", "raft.peers", "raft.development");
-        assertThatThrownBy(() -> SingleNode.requireAlone(config("balsa.peers.a = \"a:1\""), Map.of()))
-                .hasMessageContaining("balsa.peers");
-        assertThatCode(() -> SingleNode.requireAlone(config("raft.development = on"), pod))
-                .doesNotThrowAnyException();
-    }
-
-    @Test
-    @Tag("long")
     void itServesNoPekkoClusterOfTwoAndSharesNoFolder(@TempDir Path folder) throws Exception {
         ActorSystem<Void> first = Applications.startAsMember(folder.resolve("first"));
         ActorSystem<Void> second = Applications.start(folder.resolve("second"), "pekko.actor.provider = cluster");
@@ -148,6 +86,11 @@ final class SingleNodeGuardsTest {
 
             PekkoApplications.join(List.of(first, second));
 
+            for (ActorSystem<Void> member : List.of(first, second)) {
+                Waiting.await("the other member is seen", Balsa.get(member).connection()::isClosed);
+                assertThatThrownBy(() -> Waiting.join(Balsa.get(member).tryLease()))
+                        .hasStackTraceContaining("several members");
+            }
             for (ClassicEntity writer : List.of(entity, other)) {
                 writer.act(actor -> actor.write(List.of("together")));
                 assertThat(writer.expect(Failed.class).cause())
@@ -156,6 +99,44 @@ final class SingleNodeGuardsTest {
         } finally {
             PekkoApplications.stop(second);
             PekkoApplications.stop(first);
+        }
+    }
+
+    @Test
+    void itGrantsTheLeasesOfProduction(@TempDir Path folder) throws Exception {
+        ActorSystem<Void> system = Applications.start(folder, "pekko.cluster.sharding.use-lease = raft.lease");
+        try {
+            PekkoApplications.awaitLeases(system);
+
+            assertThat(Waiting.join(
+                            PekkoApplications.lease(system, "shard", "ann").acquire()))
+                    .isTrue();
+        } finally {
+            PekkoApplications.stop(system);
+        }
+    }
+
+    @Test
+    void aClusterDoesNotBeginEmptyBesideIt(@TempDir Path folder) {
+        addressOfOneStart(folder);
+
+        assertThatThrownBy(() -> Applications.start(folder, "raft { cluster-id = shop, peers.a = \"127.0.0.1:1\" }"))
+                .hasMessageContaining("has the journal of its single node");
+    }
+
+    @Test
+    void anApplicationWithAnotherJournalStartsItOnlyOnUse(@TempDir Path folder) {
+        ActorSystem<Void> system =
+                Applications.start(folder, "pekko.persistence.journal.plugin = pekko.persistence.journal.inmem");
+        try {
+            ClassicEntity.recover(system, "cart", "", "pekko.persistence.no-snapshot-store")
+                    .persist("in memory");
+            assertThat(folder).isEmptyDirectory();
+
+            ClassicEntity.recover(system, "cart", Section.JOURNAL, "").persist("stored");
+            assertThat(folder.resolve("local")).isDirectory();
+        } finally {
+            PekkoApplications.stop(system);
         }
     }
 }
