@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.journal.EventAdapters;
@@ -39,36 +40,40 @@ final class EventQueries {
     }
 
     Source<EventEnvelope, NotUsed> ofEntity(String persistenceId, long from, long to, Mode mode) {
-        return pages.ofEntity(persistenceId, from, to, mode).mapConcat(this::envelopes);
+        return opened(pages.ofEntity(persistenceId, from, to, mode), this::envelopes);
     }
 
     Source<EventEnvelope, NotUsed> withTag(String tag, Offset offset, Mode mode) {
-        return pages.withTag(tag, offset, mode).mapConcat(this::envelopes);
+        return opened(pages.withTag(tag, offset, mode), this::envelopes);
     }
 
     <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> inSlices(
             String entityType, int minSlice, int maxSlice, Offset offset, Mode mode) {
-        return pages.inSlices(entityType, minSlice, maxSlice, offset, mode).mapConcat(this::typedEnvelopes);
+        return opened(pages.inSlices(entityType, minSlice, maxSlice, offset, mode), this::typedEnvelopes);
     }
 
     CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequenceNr) {
         return pages.ofEntity(persistenceId, sequenceNr, sequenceNr, Mode.CURRENT)
+                .mapConcat(page -> page)
                 .map(stored -> Instant.ofEpochMilli(stored.entry().timestamp()))
                 .runWith(Sink.headOption(), system);
     }
 
     <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> load(
             String persistenceId, long sequenceNr) {
-        return pages.ofEntity(persistenceId, sequenceNr, sequenceNr, Mode.CURRENT)
-                .mapConcat(this::<E>typedEnvelopes)
+        return opened(pages.ofEntity(persistenceId, sequenceNr, sequenceNr, Mode.CURRENT), this::<E>typedEnvelopes)
                 .runWith(Sink.headOption(), system)
                 .thenApply(found -> found.orElseThrow(() ->
                         new NoSuchElementException("the journal has no event " + sequenceNr + " of " + persistenceId)));
     }
 
+    private <T> Source<T, NotUsed> opened(Source<List<Stored>, NotUsed> events, Function<Stored, List<T>> open) {
+        return payloads.eachApart(events, open).mapConcat(parts -> parts);
+    }
+
     private List<EventEnvelope> envelopes(Stored stored) {
         Entry entry = stored.entry();
-        Object value = payloads.read(entry.value().orElseThrow());
+        Object value = payloads.readForQuery(stored);
         Option<Object> metadata = payloads.readMetadata(entry.metadata());
         List<Object> events = CollectionConverters.asJava(adapters.get(value.getClass())
                 .fromJournal(value, entry.manifest())

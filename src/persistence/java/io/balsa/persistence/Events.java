@@ -60,6 +60,14 @@ final class Events {
      */
     CompletionStage<List<Optional<Exception>>> write(List<List<PersistentRepr>> writes) {
         List<Optional<Exception>> rejections = new ArrayList<>(Collections.nCopies(writes.size(), Optional.empty()));
+        return turns.take(
+                writes.get(0).get(0).persistenceId(),
+                () -> payloads.apart(() -> batchesOf(writes, rejections))
+                        .thenCompose(batches -> sendInOrder(batches, rejections))
+                        .thenApply(all -> rejections));
+    }
+
+    private List<Batch> batchesOf(List<List<PersistentRepr>> writes, List<Optional<Exception>> rejections) {
         List<Batch> batches = new ArrayList<>();
         for (int place = 0; place < writes.size(); place++) {
             try {
@@ -68,16 +76,21 @@ final class Events {
                         place,
                         writes.get(place).stream().map(this::entryOf).toList());
             } catch (Exception unserializable) {
-                rejections.set(place, Optional.of(unserializable));
+                rejections.set(
+                        place,
+                        Optional.of(
+                                Stages.causeOf(unserializable) instanceof Exception cause ? cause : unserializable));
             }
         }
-        return turns.take(writes.get(0).get(0).persistenceId(), () -> {
-            CompletionStage<?> sent = CompletableFuture.completedFuture(null);
-            for (Batch batch : batches) {
-                sent = sent.thenCompose(before -> send(batch, rejections));
-            }
-            return sent.thenApply(all -> rejections);
-        });
+        return batches;
+    }
+
+    private CompletionStage<?> sendInOrder(List<Batch> batches, List<Optional<Exception>> rejections) {
+        CompletionStage<?> sent = CompletableFuture.completedFuture(null);
+        for (Batch batch : batches) {
+            sent = sent.thenCompose(before -> send(batch, rejections));
+        }
+        return sent;
     }
 
     Entry entryOf(PersistentRepr event) {
@@ -86,14 +99,15 @@ final class Events {
                 ? List.copyOf(CollectionConverters.asJava(tagged.tags()))
                 : List.of();
         return new Entry(
-                event.persistenceId(),
-                event.sequenceNr(),
-                event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp(),
-                event.writerUuid(),
-                event.manifest(),
-                tags,
-                Optional.of(payloads.write(value)),
-                payloads.writeMetadata(event.metadata()));
+                        event.persistenceId(),
+                        event.sequenceNr(),
+                        event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp(),
+                        event.writerUuid(),
+                        event.manifest(),
+                        tags,
+                        Optional.of(payloads.write(value)),
+                        payloads.writeMetadata(event.metadata()))
+                .withFittingTexts();
     }
 
     private void add(List<Batch> batches, int place, List<Entry> write) {
@@ -151,9 +165,10 @@ final class Events {
     }
 
     CompletionStage<Void> replay(String persistenceId, long from, long to, long max, Consumer<PersistentRepr> actor) {
-        return pages.ofEntity(persistenceId, from, to, Mode.CURRENT)
+        return payloads.eachApart(
+                        pages.ofEntity(persistenceId, from, to, Mode.CURRENT), stored -> eventOf(stored.entry()))
                 .take(max)
-                .runForeach(stored -> actor.accept(eventOf(stored.entry())), system)
+                .runForeach(actor::accept, system)
                 .thenAccept(done -> {});
     }
 

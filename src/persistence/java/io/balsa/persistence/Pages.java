@@ -23,9 +23,9 @@ import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Reads a history as a stream, one page at a time and only on demand. A current stream ends where the journal ended at
- * its first page, which is never within an atomic write. A live stream that has caught up waits at the leader for the
- * next commit, and outlasts outages.
+ * Reads a history as a stream of pages, one at a time and only on demand. A current stream ends where the journal ended
+ * at its first page, which is never within an atomic write. A live stream that has caught up waits at the leader for
+ * the next commit, and outlasts outages.
  */
 final class Pages {
     /** How long one query waits. The leader keeps that of a cancelled stream for as long. */
@@ -62,20 +62,20 @@ final class Pages {
     }
 
     /** Both sequence numbers are inclusive. */
-    Source<Stored, NotUsed> ofEntity(String persistenceId, long from, long to, Mode mode) {
+    Source<List<Stored>, NotUsed> ofEntity(String persistenceId, long from, long to, Mode mode) {
         Cursor first = new Cursor(Math.max(1, from) - 1, to, false);
         return pages((after, through) -> new ReadEntity(kind, persistenceId, after, through), first, mode)
-                .mapConcat(Page::items);
+                .map(Page::items);
     }
 
-    Source<Stored, NotUsed> withTag(String tag, Offset offset, Mode mode) {
+    Source<List<Stored>, NotUsed> withTag(String tag, Offset offset, Mode mode) {
         return after(
                 offset,
                 (after, through) -> new ReadIndex(kind, Index.TAG, tag, 0, Entry.SLICES - 1, after, through),
                 mode);
     }
 
-    Source<Stored, NotUsed> inSlices(String entityType, int minSlice, int maxSlice, Offset offset, Mode mode) {
+    Source<List<Stored>, NotUsed> inSlices(String entityType, int minSlice, int maxSlice, Offset offset, Mode mode) {
         return after(
                 offset,
                 (after, through) ->
@@ -84,10 +84,10 @@ final class Pages {
     }
 
     Source<String, NotUsed> ids(Mode mode) {
-        return after(Offset.noOffset(), ReadIds::new, mode);
+        return after(Offset.noOffset(), ReadIds::new, mode).mapConcat(ids -> ids);
     }
 
-    private <T, P extends Page<T>> Source<T, NotUsed> after(Offset offset, Question<P> question, Mode mode) {
+    private <T, P extends Page<T>> Source<List<T>, NotUsed> after(Offset offset, Question<P> question, Mode mode) {
         if (!(offset instanceof Sequence) && !Offset.noOffset().equals(offset)) {
             return Source.failed(foreign(offset, "Balsa's offsets are of the type Sequence"));
         }
@@ -95,7 +95,7 @@ final class Pages {
         if (after == Long.MAX_VALUE) { // the stream would end before its first page
             return Source.failed(foreign(after, "this one never reaches it"));
         }
-        return pages(question, new Cursor(after, Long.MAX_VALUE, false), mode).mapConcat(Pages::unlessForeign);
+        return pages(question, new Cursor(after, Long.MAX_VALUE, false), mode).map(Pages::unlessForeign);
     }
 
     /** A stream after such an offset would silently skip the events that come before it. */

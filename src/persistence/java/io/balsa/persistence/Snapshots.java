@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -29,17 +28,21 @@ import org.apache.pekko.persistence.SnapshotMetadata;
 final class Snapshots {
     private final JournalClient client;
     private final Payloads payloads;
-    private final Executor dispatcher;
     private final Turns turns = new Turns();
 
     Snapshots(ActorSystem system) {
         this.client = JournalClient.of(system);
         this.payloads = new Payloads(system);
-        this.dispatcher = system.dispatcher();
     }
 
-    /** Serializes the snapshot on this thread, and throws if that fails. */
     CompletionStage<Void> save(SnapshotMetadata metadata, Object snapshot) {
+        return turns.take(
+                metadata.persistenceId(),
+                () -> payloads.apart(() -> serializeAndUpload(metadata, snapshot))
+                        .thenCompose(uploaded -> uploaded));
+    }
+
+    private CompletionStage<Void> serializeAndUpload(SnapshotMetadata metadata, Object snapshot) {
         Serialized payload = payloads.write(snapshot);
         Header header = new Header(
                 metadata.persistenceId(),
@@ -48,8 +51,7 @@ final class Snapshots {
                 payload.serializer(),
                 payload.manifest(),
                 payloads.writeMetadata(metadata.metadata()));
-        return turns.take(
-                header.persistenceId(), () -> upload(header, payload.bytes(), 0, SnapshotRequests.NEW_UPLOAD));
+        return upload(header, payload.bytes(), 0, SnapshotRequests.NEW_UPLOAD);
     }
 
     private CompletionStage<Void> upload(Header header, byte[] bytes, int from, long upload) {
@@ -94,7 +96,7 @@ final class Snapshots {
                     .thenAccept(part -> parts.add(part.orElseThrow(
                             () -> failure(saved.header(), "was deleted while it was read; recover again"))));
         }
-        return read.thenApplyAsync(all -> Optional.of(snapshotOf(saved.header(), parts)), dispatcher);
+        return read.thenCompose(all -> payloads.apart(() -> Optional.of(snapshotOf(saved.header(), parts))));
     }
 
     private SelectedSnapshot snapshotOf(Header header, List<byte[]> parts) {

@@ -10,10 +10,10 @@ import io.balsa.persistence.machine.HistoryRequests.Stored;
 import io.balsa.persistence.machine.Serialized;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -30,8 +30,10 @@ final class States {
     private final JournalClient client;
     private final Payloads payloads;
     private final Pages pages;
-    private final Executor dispatcher;
     private final Turns turns = new Turns();
+
+    /** Completes all stages, which keeps the application's callbacks off the thread that ends all writes. */
+    private final Executor dispatcher;
 
     States(ActorSystem system) {
         this.client = JournalClient.of(system);
@@ -43,12 +45,9 @@ final class States {
     /** A deleted state has no value, and the revision of its deletion. */
     CompletionStage<GetObjectResult<Object>> get(String persistenceId) {
         ReadEntity read = new ReadEntity(Kind.STATES, persistenceId, 0, Long.MAX_VALUE);
-        return onDispatcher(turns.take(persistenceId, () -> client.read(read))).thenApply(this::resultOf);
-    }
-
-    /** Keeps the application's serializers and callbacks off the thread that completes all writes. */
-    private <T> CompletionStage<T> onDispatcher(CompletionStage<T> stage) {
-        return stage.whenCompleteAsync((value, failure) -> {}, dispatcher);
+        return turns.take(persistenceId, () -> client.read(read))
+                .thenCompose(page -> payloads.apart(() -> resultOf(page)))
+                .whenCompleteAsync((state, failure) -> {}, dispatcher);
     }
 
     private GetObjectResult<Object> resultOf(Entries page) {
@@ -59,42 +58,47 @@ final class States {
     }
 
     CompletionStage<Done> upsert(String persistenceId, long revision, Object value, String tag) {
-        try {
-            List<String> tags = tag == null || tag.isEmpty() ? List.of() : List.of(tag);
-            return put(
-                    entryOf(persistenceId, revision, tags, Optional.of(payloads.write(value))),
-                    IllegalStateException::new);
-        } catch (Exception unserializable) {
-            return CompletableFuture.failedFuture(unserializable);
-        }
+        List<String> tags = tag == null || tag.isEmpty() ? List.of() : List.of(tag);
+        return put(
+                persistenceId,
+                () -> entryOf(persistenceId, revision, tags, Optional.of(payloads.write(value))),
+                IllegalStateException::new);
     }
 
     CompletionStage<Done> delete(String persistenceId, long revision) {
-        return put(entryOf(persistenceId, revision, List.of(), Optional.empty()), DeleteRevisionException::new);
+        return put(
+                persistenceId,
+                () -> entryOf(persistenceId, revision, List.of(), Optional.empty()),
+                DeleteRevisionException::new);
     }
 
     private static Entry entryOf(String persistenceId, long revision, List<String> tags, Optional<Serialized> value) {
         return new Entry(persistenceId, revision, System.currentTimeMillis(), "", "", tags, value, Optional.empty());
     }
 
-    private CompletionStage<Done> put(Entry state, Function<String, RuntimeException> conflict) {
-        return onDispatcher(turns.take(state.persistenceId(), () -> client.submit(new PutState(state))))
-                .thenApply(written -> {
-                    if (!written.stored()) {
-                        throw conflict.apply("revision " + state.sequenceNr() + " of " + state.persistenceId()
-                                + " was not stored, because the store has revision " + written.highest()
-                                + ": read the state again, and run each entity only once");
-                    }
-                    return Done.done();
-                });
+    private CompletionStage<Done> put(
+            String persistenceId, Supplier<Entry> state, Function<String, RuntimeException> conflict) {
+        return turns.take(persistenceId, () -> payloads.apart(state).thenCompose(entry -> send(entry, conflict)))
+                .whenCompleteAsync((done, failure) -> {}, dispatcher);
+    }
+
+    private CompletionStage<Done> send(Entry state, Function<String, RuntimeException> conflict) {
+        return client.submit(new PutState(state)).thenApply(written -> {
+            if (!written.stored()) {
+                throw conflict.apply("revision " + state.sequenceNr() + " of " + state.persistenceId()
+                        + " was not stored, because the store has revision " + written.highest()
+                        + ": read the state again, and run each entity only once");
+            }
+            return Done.done();
+        });
     }
 
     Source<DurableStateChange<Object>, NotUsed> withTag(String tag, Offset offset, Mode mode) {
-        return pages.withTag(tag, offset, mode).map(this::changeOf);
+        return payloads.eachApart(pages.withTag(tag, offset, mode), this::changeOf);
     }
 
     Source<DurableStateChange<Object>, NotUsed> inSlices(String type, int min, int max, Offset offset, Mode mode) {
-        return pages.inSlices(type, min, max, offset, mode).map(this::changeOf);
+        return payloads.eachApart(pages.inSlices(type, min, max, offset, mode), this::changeOf);
     }
 
     private DurableStateChange<Object> changeOf(Stored stored) {
@@ -103,7 +107,7 @@ final class States {
         if (state.value().isEmpty()) {
             return new DeletedDurableState<>(state.persistenceId(), state.sequenceNr(), offset, state.timestamp());
         }
-        Object value = payloads.read(state.value().get());
+        Object value = payloads.readForQuery(stored);
         return new UpdatedDurableState<>(state.persistenceId(), state.sequenceNr(), value, offset, state.timestamp());
     }
 }

@@ -111,7 +111,7 @@ final class BinaryCodecs implements Codecs {
     }
 
     /** Also checks a text that was read, because it may grow when a handler stores it: a zero then takes two bytes. */
-    private static String fitting(String text) {
+    static String fitting(String text) {
         if (text.length() > LONGEST_TEXT / 3
                 && text.chars().map(BinaryCodecs::bytesOf).sum() > LONGEST_TEXT) {
             throw new IllegalArgumentException("a persistence id, tag or manifest may have up to 65,535 bytes; shorten"

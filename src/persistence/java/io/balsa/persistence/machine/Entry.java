@@ -49,6 +49,19 @@ public record Entry(
                 + metadata.map(Serialized::size).orElse(0);
     }
 
+    /**
+     * Returns this entry.
+     *
+     * @throws IllegalArgumentException when its id, a tag or a manifest is too long to be stored
+     */
+    public Entry withFittingTexts() {
+        List.of(persistenceId, manifest).forEach(BinaryCodecs::fitting);
+        tags.forEach(BinaryCodecs::fitting);
+        value.map(Serialized::manifest).ifPresent(BinaryCodecs::fitting);
+        metadata.map(Serialized::manifest).ifPresent(BinaryCodecs::fitting);
+        return this;
+    }
+
     Entry with(long number, List<String> newTags) {
         return new Entry(persistenceId, number, timestamp, writer, manifest, newTags, value, metadata);
     }
