@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The client API of a cluster. A node ({@link io.balsa.Raft}) and a {@link Connection} address the main state machine,
+ * The client API of a cluster. A node ({@code Raft}) and a {@link Connection} address the main state machine,
  * and {@link #machine} returns a client for a named one. Applications do not implement this interface.
  *
  * <p>All methods may be called from any thread, including in a shutdown hook. A command or query completes within
@@ -59,7 +59,7 @@ public interface BalsaClient extends ConnectionSource {
 
     /**
      * Like {@link #read(byte[])}, but waits until the state has changed in the way that the query specifies. This needs
-     * a {@link io.balsa.machine.Watchable} state machine; others answer immediately. So does a leader with
+     * a {@code Watchable} state machine; others answer immediately. So does a leader with
      * {@code raft.max-pending-reads} such queries, so pause before you retry a query that was answered too early.
      *
      * @param wait how long to wait for the change, in addition to the timeout and at most five minutes; after that the
@@ -80,7 +80,7 @@ public interface BalsaClient extends ConnectionSource {
      * Returns the client of a named state machine. Its commands and queries are refused when the nodes have no state
      * machine of this name.
      *
-     * @param name the name under which it was added to {@link io.balsa.machine.NamedMachines}
+     * @param name the name under which it was added to {@code NamedMachines}
      */
     BalsaClient machine(String name);
 

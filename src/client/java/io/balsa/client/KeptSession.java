@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * A session that this process keeps alive. A state machine can hold resources for it, such as a lock, which are
- * released when it ends: see {@link io.balsa.typed.TypedClient#in}, and {@link io.balsa.machine.SessionMachine}.
+ * released when it ends: see {@link io.balsa.typed.TypedClient#in}, and {@code SessionMachine}.
  *
  * <p>The session sends a renewal when no command has been answered for a third of its time to live. Each answer proves
  * that the session stays alive for its time to live, counted from the moment at which the command was sent. When that

@@ -4,7 +4,7 @@
  *
  * <p>Start at {@link io.balsa.coordination.Coordination}. A process has one session, which it keeps alive in the
  * background, and what it holds ends with that session. The state is in two machines beside the one of the program:
- * {@link io.balsa.lock.LockMachine} and {@link io.balsa.kv.KeyValueMachine}.
+ * {@code LockMachine} and {@code KeyValueMachine}.
  *
  * <p>Inside, each request is an {@code Operation}: a stage on Balsa's own threads, for which the blocking methods only
  * wait. {@code Acquisition} gets permits, {@code CurrentSession} replaces a lost session, and {@code Listeners} runs

@@ -1,7 +1,7 @@
 package io.balsa.typed;
 
 /**
- * A record that asks a {@link TypedMachine} about its state. No component may be null: use {@link java.util.Optional}.
+ * A record that asks a {@code TypedMachine} about its state. No component may be null: use {@link java.util.Optional}.
  *
  * @param <R> the type of its answer
  */

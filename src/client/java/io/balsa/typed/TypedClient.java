@@ -35,7 +35,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * The client of a {@link TypedMachine} or a {@link TypedDiskMachine}. It needs only the records of the commands and
+ * The client of a {@code TypedMachine} or a {@code TypedDiskMachine}. It needs only the records of the commands and
  * queries, not the state machine. Keep one for each state machine: it frees the replies to stashed commands in batches.
  *
  * <p>Its requests complete as those of a {@link BalsaClient} do. A request that the running version of the state

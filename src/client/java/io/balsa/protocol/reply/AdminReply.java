@@ -115,8 +115,8 @@ public sealed interface AdminReply {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> removedSets) {}
 
     /**
-     * The result of a {@link io.balsa.protocol.AdminRequest.Verify}, {@link io.balsa.protocol.AdminRequest.Skip} or
-     * {@link io.balsa.protocol.AdminRequest.Refill}. The work has begun; the {@link Status} of the members shows when
+     * The result of a {@code AdminRequest.Verify}, {@code AdminRequest.Skip} or
+     * {@code AdminRequest.Refill}. The work has begun; the {@link Status} of the members shows when
      * it is done.
      *
      * @param index of the entry that was appended for it; for a refill, the last one that the server will apply before
@@ -224,7 +224,7 @@ public sealed interface AdminReply {
     }
 
     /**
-     * The result of a {@link io.balsa.protocol.AdminRequest.Transfer}.
+     * The result of a {@code AdminRequest.Transfer}.
      *
      * @param term the term in which this server led; the next leader has a newer one
      * @param refusal why this server still leads; without one it has stepped down, or is itself the leader that was
@@ -258,7 +258,7 @@ public sealed interface AdminReply {
     }
 
     /**
-     * The result of a {@link io.balsa.protocol.AdminRequest.TriggerSnapshot}.
+     * The result of a {@code AdminRequest.TriggerSnapshot}.
      *
      * @param last the last entry that the newest snapshot includes; {@link EntryId#NONE} when there is none
      * @param refusal why there is no newer one, for people to read
@@ -302,7 +302,7 @@ public sealed interface AdminReply {
     record SnapshotFiles(int count, long bytes) {}
 
     /**
-     * The result of a {@link io.balsa.protocol.AdminRequest.ChangeMembers}.
+     * The result of a {@code AdminRequest.ChangeMembers}.
      *
      * @param index of the entry with the present configuration
      * @param refusal why the change was not made, or not completed; without one it is committed

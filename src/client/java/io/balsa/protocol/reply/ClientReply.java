@@ -57,7 +57,7 @@ public sealed interface ClientReply {
     }
 
     /**
-     * The results of the commands of a {@link io.balsa.protocol.ClientRequest.Submit}, in the same order.
+     * The results of the commands of a {@code ClientRequest.Submit}, in the same order.
      *
      * @param indexes the index of each command in the log; if it was sent more than once, the index at which it was
      *     first applied
@@ -74,7 +74,7 @@ public sealed interface ClientReply {
     record SessionClosed(long request) implements ClientReply {}
 
     /**
-     * The answers to a {@link io.balsa.protocol.ClientRequest.Query}, in the same order.
+     * The answers to a {@code ClientRequest.Query}, in the same order.
      *
      * @param consistency the consistency of the answers; for stale ones only the index shows how old they are
      * @param appliedIndex the last entry applied to the state that they were answered from
