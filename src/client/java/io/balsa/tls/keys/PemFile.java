@@ -25,8 +25,8 @@ public final class PemFile {
     private static final String BOUNDARY = "-----(BEGIN|END) [^-\\r\\n]+-----";
 
     /** OpenSSL too ignores a block whose BEGIN line is a comment. */
-    private static final String COMMENTED_OUT =
-            "(?m)^[^\\p{Graph}\\r\\n]*+[#;/].*?-----BEGIN [^-]+-----(?:[^-]++|-(?!----))*+-----END [^-]+-----";
+    private static final String COMMENTED_OUT = "(?m)^[^\\p{Graph}\\r\\n]*+[#;/]"
+            + "(?:[^\\r\\n]*?-----BEGIN [^-]+-----(?:[^-]++|-(?!----))*+-----END [^-]+-----)++";
 
     private static final Pattern PART_OF_A_BOUNDARY = Pattern.compile("--(BEGIN|END) |-----B[A-Z]{0,4}\\s*$");
     private static final Set<String> CERTIFICATES =

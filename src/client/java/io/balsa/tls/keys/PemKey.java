@@ -71,7 +71,8 @@ final class PemKey {
             return Optional.empty();
         } catch (GeneralSecurityException unsupported) {
             throw file.unusable("holds a key with which Java cannot sign (" + unsupported.getMessage()
-                    + "); use a key of RSA, Ed25519, or the curves P-256, P-384 or P-521");
+                    + "). It may be damaged, so copy it again; or use a key of RSA, Ed25519, or the curves P-256,"
+                    + " P-384 or P-521");
         }
     }
 

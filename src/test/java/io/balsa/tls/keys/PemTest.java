@@ -161,7 +161,7 @@ final class PemTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"#", "  ## ", "; ", "// ", "# retired: "})
+    @ValueSource(strings = {"#", "  ## ", "; ", "// ", "# retired: ", "# Åland: "})
     void aBlockThatIsCommentedOutIsIgnored(String mark) throws IOException {
         String root = Files.readString(PemSamples.path("root.crt"));
         String hidden = Files.readString(PemSamples.path("upper.crt")).replaceAll("(?m)^", mark);
@@ -169,6 +169,10 @@ final class PemTest {
         assertThat(KeyFiles.read(files()).trust().getAcceptedIssuers())
                 .extracting(CertificateEnd::subjectOf)
                 .containsExactly("CN=root");
+
+        String flat = hidden.replace(mark, "").replace('\n', ' ');
+        Files.writeString(trust, mark + flat + flat + "\n" + root);
+        assertThat(KeyFiles.read(files()).trust().getAcceptedIssuers()).hasSize(1);
 
         Files.writeString(trust, "\n" + mark + root);
         refuses(TlsFiles.TRUST_STORE, "outside of comments");
