@@ -19,6 +19,9 @@ final class OnlyMember {
 
     static void watch(ExtendedActorSystem system, Connection connection) {
         Cluster cluster = Cluster.get(system);
+        if (cluster.state().members().size() > 1) { // the first request would overtake the event
+            connection.runtime().abort(REASON);
+        }
         Behavior<MemberEvent> watcher = Behaviors.receive((context, event) -> {
             if (event.member().uniqueAddress().equals(cluster.selfUniqueAddress())) {
                 return Behaviors.same();

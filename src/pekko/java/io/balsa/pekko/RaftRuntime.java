@@ -27,6 +27,7 @@ import org.slf4j.Logger;
 /** The node of an application, or only its client: starts it, and ties its end to that of the application. */
 final class RaftRuntime {
     private static final String SURVIVES = "raft.extension.survive-downing";
+    private static final String TERMINATES = "pekko.coordinated-shutdown.terminate-actor-system";
 
     /** The application's own hook ends the node. Another one would do so while the leases are still needed. */
     private static final Config WITHOUT_HOOKS = ConfigFactory.parseMap(
@@ -125,7 +126,8 @@ final class RaftRuntime {
 
     /**
      * Ends when the last actor of an actor system has stopped, also without a coordinated shutdown. The system counts
-     * as terminated only after that, so the process may exit then, or start the node again.
+     * as terminated only after that, so the process may exit then, or start the node again. If a coordinated shutdown
+     * does not terminate the system, this ends in its last phase.
      *
      * @param closeLeases called while the cluster can still be reached; may be called twice
      */
@@ -141,13 +143,24 @@ final class RaftRuntime {
         };
         system.registerOnTermination(end);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "stop-raft", () -> {
-            boolean downed =
-                    shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
-            survives.set(downed && isMember() && settings.getBoolean(SURVIVES) && survive());
+            survives.set(isDowned(shutdown) && isMember() && settings.getBoolean(SURVIVES) && survive());
             // The newest callback runs first, and one of the application may exit, or start another actor system.
             system.registerOnTermination(end);
             return CompletableFuture.completedFuture(Done.done());
         });
+        if (!system.settings().config().getBoolean(TERMINATES)) {
+            // The singletons and shards of a downed system may still run, so its leases last until it has terminated.
+            shutdown.addTask(
+                    CoordinatedShutdown.PhaseActorSystemTerminate(),
+                    "stop-raft",
+                    () -> CompletableFuture.runAsync(
+                                    isDowned(shutdown) ? () -> {} : end, task -> new Thread(task, "close-raft").start())
+                            .thenApply(ended -> Done.done()));
+        }
+    }
+
+    private static boolean isDowned(CoordinatedShutdown shutdown) {
+        return shutdown.getShutdownReason().equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
     }
 
     /** Returns whether other nodes may need this process for their majority. */

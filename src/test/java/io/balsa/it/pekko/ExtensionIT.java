@@ -196,6 +196,20 @@ final class ExtensionIT {
     }
 
     @Test
+    void theNodeEndsWithAShutdownThatLeavesTheActorSystem() {
+        String settings =
+                "pekko.coordinated-shutdown { terminate-actor-system = off, run-by-actor-system-terminate = off }";
+        try (PekkoApplications applications = new PekkoApplications(folder, 1, settings)) {
+            ActorSystem<Void> system = applications.start(0);
+            Raft raft = Balsa.get(system).raft();
+
+            Waiting.join(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
+
+            assertThat(Waiting.join(raft.whenStopped())).isTrue();
+        }
+    }
+
+    @Test
     void aNodeThatFailsEndsTheApplication() {
         try (PekkoApplications applications = new PekkoApplications(folder, 1, "")) {
             ActorSystem<Void> system =
