@@ -1,13 +1,14 @@
 package io.balsa.persistence;
 
 import io.balsa.persistence.machine.Entry;
+import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
-import io.balsa.persistence.machine.Serialized;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -21,9 +22,9 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.stream.javadsl.Source;
 import scala.Option;
-import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 import scala.jdk.javaapi.OptionConverters;
+import scala.util.Try;
 
 /**
  * Converts objects with the application's serializers, which may wait, for example for a key. So {@link #write} and
@@ -50,42 +51,47 @@ final class Payloads {
         return CompletableFuture.supplyAsync(conversion, ownThread);
     }
 
-    /** Converts the items of each page on one thread. The stream has each result at once, up to the first failure. */
+    /** Converts the items of each page on one thread. A failure reaches the stream only when its item is due. */
     <A, B> Source<B, NotUsed> eachApart(Source<List<A>, NotUsed> pages, Function<A, B> conversion) {
-        return pages.mapConcat(page -> {
-                    List<CompletableFuture<B>> results = page.stream()
-                            .map(item -> new CompletableFuture<B>())
-                            .toList();
-                    ownThread.execute(() -> convertAll(page, conversion, results));
-                    return results;
-                })
-                .mapAsync(1, Stages::unwrapped);
+        return pages.mapConcat(page -> beginAll(page, conversion))
+                .mapAsync(1, outcome -> outcome)
+                .map(Try::get);
     }
 
-    private static <A, B> void convertAll(
-            List<A> items, Function<A, B> conversion, List<CompletableFuture<B>> results) {
-        for (int place = 0; place < items.size(); place++) {
-            A item = items.get(place);
-            if (results.get(place)
-                    .completeAsync(() -> conversion.apply(item), Runnable::run)
-                    .isCompletedExceptionally()) {
-                return;
+    private <A, B> List<CompletableFuture<Try<B>>> beginAll(List<A> items, Function<A, B> conversion) {
+        List<CompletableFuture<Try<B>>> outcomes =
+                items.stream().map(item -> new CompletableFuture<Try<B>>()).toList();
+        ownThread.execute(() -> {
+            for (int place = 0; place < items.size(); place++) {
+                A item = items.get(place);
+                // Try lets fatal errors pass, and they must end the stream too.
+                Future<?> _ =
+                        outcomes.get(place).completeAsync(() -> Try.apply(() -> conversion.apply(item)), Runnable::run);
             }
-        }
+        });
+        return outcomes;
     }
 
-    Serialized write(Object value) {
+    Payload write(Object value) {
+        return beginWrite(value).join();
+    }
+
+    /** Calls the serializer on this thread, and does not wait for an asynchronous one. */
+    CompletableFuture<Payload> beginWrite(Object value) {
         Serializer serializer = serialization.findSerializerFor(value);
-        byte[] bytes = serializer instanceof AsyncSerializer async
-                ? awaited(() -> async.toBinaryAsync(value))
-                : serialization.serialize(value).get();
-        return new Serialized(serializer.identifier(), Serializers.manifestFor(serializer, value), bytes);
+        CompletableFuture<byte[]> bytes = serializer instanceof AsyncSerializer async
+                ? called(() -> async.toBinaryAsync(value))
+                : CompletableFuture.completedFuture(
+                        serialization.serialize(value).get());
+        String manifest = Serializers.manifestFor(serializer, value);
+        return bytes.thenApply(written -> new Payload(serializer.identifier(), manifest, written));
     }
 
-    Object read(Serialized payload) {
+    Object read(Payload payload) {
         Option<Serializer> serializer = serialization.serializerByIdentity().get(payload.serializer());
         return serializer.isDefined() && serializer.get() instanceof AsyncSerializer async
-                ? awaited(() -> async.fromBinaryAsync(payload.bytes(), payload.manifest()))
+                ? called(() -> async.fromBinaryAsync(payload.bytes(), payload.manifest()))
+                        .join()
                 : serialization
                         .deserialize(payload.bytes(), payload.serializer(), payload.manifest())
                         .get();
@@ -106,16 +112,16 @@ final class Payloads {
     }
 
     /** Pekko would log a warning for each blocking call of such a serializer. */
-    private <T> T awaited(Supplier<Future<T>> call) {
-        Future<T> result = Serialization$.MODULE$.withTransportInformation(system, call::get);
-        return FutureConverters.asJava(result).toCompletableFuture().join();
+    private <T> CompletableFuture<T> called(Supplier<scala.concurrent.Future<T>> call) {
+        return FutureConverters.asJava(Serialization$.MODULE$.withTransportInformation(system, call::get))
+                .toCompletableFuture();
     }
 
-    Optional<Serialized> writeMetadata(Option<Object> metadata) {
+    Optional<Payload> writeMetadata(Option<Object> metadata) {
         return OptionConverters.toJava(metadata).map(this::write);
     }
 
-    Option<Object> readMetadata(Optional<Serialized> metadata) {
+    Option<Object> readMetadata(Optional<Payload> metadata) {
         return OptionConverters.toScala(metadata.map(this::read));
     }
 }

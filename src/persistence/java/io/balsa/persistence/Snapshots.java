@@ -1,7 +1,7 @@
 package io.balsa.persistence;
 
 import io.balsa.client.RefusedException;
-import io.balsa.persistence.machine.Serialized;
+import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.SnapshotRequests;
 import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -35,15 +36,14 @@ final class Snapshots {
         this.payloads = new Payloads(system);
     }
 
+    /** Serializes at once, and not in the entity's turn, because a classic actor may go on to change its state. */
     CompletionStage<Void> save(SnapshotMetadata metadata, Object snapshot) {
-        return turns.take(
-                metadata.persistenceId(),
-                () -> payloads.apart(() -> serializeAndUpload(metadata, snapshot))
-                        .thenCompose(uploaded -> uploaded));
+        CompletionStage<Supplier<CompletionStage<Void>>> upload = payloads.apart(() -> uploadOf(metadata, snapshot));
+        return turns.take(metadata.persistenceId(), () -> upload.thenCompose(Supplier::get));
     }
 
-    private CompletionStage<Void> serializeAndUpload(SnapshotMetadata metadata, Object snapshot) {
-        Serialized payload = payloads.write(snapshot);
+    private Supplier<CompletionStage<Void>> uploadOf(SnapshotMetadata metadata, Object snapshot) {
+        Payload payload = payloads.write(snapshot);
         Header header = new Header(
                 metadata.persistenceId(),
                 metadata.sequenceNr(),
@@ -51,7 +51,7 @@ final class Snapshots {
                 payload.serializer(),
                 payload.manifest(),
                 payloads.writeMetadata(metadata.metadata()));
-        return upload(header, payload.bytes(), 0, SnapshotRequests.NEW_UPLOAD);
+        return () -> upload(header, payload.bytes(), 0, SnapshotRequests.NEW_UPLOAD);
     }
 
     private CompletionStage<Void> upload(Header header, byte[] bytes, int from, long upload) {
@@ -109,7 +109,7 @@ final class Snapshots {
                         header.sequenceNr(),
                         header.timestamp(),
                         payloads.readMetadata(header.metadata())),
-                payloads.read(new Serialized(header.serializer(), header.manifest(), bytes.array())));
+                payloads.read(new Payload(header.serializer(), header.manifest(), bytes.array())));
     }
 
     CompletionStage<Void> delete(Criteria criteria) {

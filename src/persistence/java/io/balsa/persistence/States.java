@@ -2,18 +2,18 @@ package io.balsa.persistence;
 
 import io.balsa.persistence.Pages.Mode;
 import io.balsa.persistence.machine.Entry;
+import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.Kind;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
-import io.balsa.persistence.machine.Serialized;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -51,34 +51,36 @@ final class States {
     }
 
     private GetObjectResult<Object> resultOf(Entries page) {
-        Optional<Serialized> value = page.items().stream()
+        Optional<Payload> value = page.items().stream()
                 .findFirst()
                 .flatMap(stored -> stored.entry().value());
         return new GetObjectResult<>(value.map(payloads::read), page.newest());
     }
 
+    /** Begins to serialize on this thread, because the caller may change the value afterwards. */
     CompletionStage<Done> upsert(String persistenceId, long revision, Object value, String tag) {
-        List<String> tags = tag == null || tag.isEmpty() ? List.of() : List.of(tag);
-        return put(
-                persistenceId,
-                () -> entryOf(persistenceId, revision, tags, Optional.of(payloads.write(value))),
-                IllegalStateException::new);
+        try {
+            List<String> tags = tag == null || tag.isEmpty() ? List.of() : List.of(tag);
+            CompletionStage<Entry> state = payloads.beginWrite(value)
+                    .thenApply(payload -> entryOf(persistenceId, revision, tags, Optional.of(payload)));
+            return put(persistenceId, state, IllegalStateException::new);
+        } catch (Exception unserializable) {
+            return CompletableFuture.failedFuture(unserializable);
+        }
     }
 
     CompletionStage<Done> delete(String persistenceId, long revision) {
-        return put(
-                persistenceId,
-                () -> entryOf(persistenceId, revision, List.of(), Optional.empty()),
-                DeleteRevisionException::new);
+        Entry deleted = entryOf(persistenceId, revision, List.of(), Optional.empty());
+        return put(persistenceId, CompletableFuture.completedFuture(deleted), DeleteRevisionException::new);
     }
 
-    private static Entry entryOf(String persistenceId, long revision, List<String> tags, Optional<Serialized> value) {
+    private static Entry entryOf(String persistenceId, long revision, List<String> tags, Optional<Payload> value) {
         return new Entry(persistenceId, revision, System.currentTimeMillis(), "", "", tags, value, Optional.empty());
     }
 
     private CompletionStage<Done> put(
-            String persistenceId, Supplier<Entry> state, Function<String, RuntimeException> conflict) {
-        return turns.take(persistenceId, () -> payloads.apart(state).thenCompose(entry -> send(entry, conflict)))
+            String persistenceId, CompletionStage<Entry> state, Function<String, RuntimeException> conflict) {
+        return turns.take(persistenceId, () -> state.thenCompose(entry -> send(entry, conflict)))
                 .whenCompleteAsync((done, failure) -> {}, dispatcher);
     }
 

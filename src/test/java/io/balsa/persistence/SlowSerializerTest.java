@@ -17,13 +17,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
+import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.serialization.AsyncSerializerWithStringManifestCS;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Supervision;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -159,6 +167,41 @@ final class SlowSerializerTest {
         var read = besideAnotherEntity("state", () -> states().getObject("states"));
 
         assertThat(join(read).value()).contains(state);
+    }
+
+    @Test
+    void aQueryFailsOnlyOnDemandAndMaySkipTheEvent() {
+        ClassicEntity.recover(system, "skipped").persist("before", new Secret("gone"), "after");
+        HELD.put("gone", CompletableFuture.failedFuture(new IllegalStateException("no such key")));
+        Source<Object, NotUsed> events = Applications.queries(system)
+                .currentEventsByPersistenceId("skipped", 1, 3)
+                .map(EventEnvelope::event);
+        Executor later = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+
+        assertThat(Applications.all(
+                        events.withAttributes(
+                                ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider())),
+                        system))
+                .containsExactly("before", "after");
+        assertThat(Applications.all(
+                        events.mapAsync(1, event -> CompletableFuture.supplyAsync(() -> event, later))
+                                .take(1),
+                        system))
+                .containsExactly("before");
+    }
+
+    @Test
+    void aStateIsStoredAsItWasAtTheCall() {
+        for (int revision = 1; revision <= 20; revision++) {
+            byte[] state = {1};
+
+            CompletionStage<Done> stored = states().upsertObject("changed", revision, state, "");
+            state[0] = 2;
+
+            join(stored);
+            assertThat((byte[]) join(states().getObject("changed")).value().orElseThrow())
+                    .containsExactly(1);
+        }
     }
 
     @Test

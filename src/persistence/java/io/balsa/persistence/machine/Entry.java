@@ -21,12 +21,19 @@ public record Entry(
         String writer,
         String manifest,
         List<String> tags,
-        Optional<Serialized> value,
-        Optional<Serialized> metadata) {
+        Optional<Payload> value,
+        Optional<Payload> metadata) {
     /** Pekko's number of slices. */
     public static final int SLICES = 1024;
 
     private static final int FIXED_BYTES = 48;
+
+    /** An object of the application, as one of its Pekko serializers has written it. Data folders store this name. */
+    public record Payload(int serializer, String manifest, byte[] bytes) {
+        int size() {
+            return manifest.length() + bytes.length;
+        }
+    }
 
     /** Returns the part of the persistence id before its first bar, as Pekko does; empty if there is no bar. */
     public String entityType() {
@@ -45,8 +52,8 @@ public record Entry(
             size += 2 + tag.length();
         }
         return size
-                + value.map(Serialized::size).orElse(0)
-                + metadata.map(Serialized::size).orElse(0);
+                + value.map(Payload::size).orElse(0)
+                + metadata.map(Payload::size).orElse(0);
     }
 
     /**
@@ -57,8 +64,8 @@ public record Entry(
     public Entry withFittingTexts() {
         List.of(persistenceId, manifest).forEach(BinaryCodecs::fitting);
         tags.forEach(BinaryCodecs::fitting);
-        value.map(Serialized::manifest).ifPresent(BinaryCodecs::fitting);
-        metadata.map(Serialized::manifest).ifPresent(BinaryCodecs::fitting);
+        value.map(Payload::manifest).ifPresent(BinaryCodecs::fitting);
+        metadata.map(Payload::manifest).ifPresent(BinaryCodecs::fitting);
         return this;
     }
 

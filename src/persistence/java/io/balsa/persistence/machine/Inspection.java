@@ -2,6 +2,7 @@ package io.balsa.persistence.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.Kind;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
@@ -72,7 +73,7 @@ final class Inspection {
                 entry.value().map(Inspection::shown));
     }
 
-    private static Value shown(Serialized payload) {
+    private static Value shown(Payload payload) {
         byte[] bytes = Arrays.copyOf(payload.bytes(), Math.min(payload.bytes().length, MOST_SHOWN));
         String text = new String(bytes, UTF_8);
         boolean isText = Arrays.equals(text.getBytes(UTF_8), bytes);

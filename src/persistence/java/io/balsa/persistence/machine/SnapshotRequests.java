@@ -1,6 +1,7 @@
 package io.balsa.persistence.machine;
 
 import io.balsa.InternalApi;
+import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public final class SnapshotRequests {
             long timestamp,
             int serializer,
             String manifest,
-            Optional<Serialized> metadata) {}
+            Optional<Payload> metadata) {}
 
     /** Selects snapshots of one entity. All limits are inclusive. */
     public record Criteria(String persistenceId, long minNumber, long maxNumber, long minTime, long maxTime) {}

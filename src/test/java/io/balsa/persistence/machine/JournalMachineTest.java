@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Deleted;
@@ -40,7 +41,7 @@ final class JournalMachineTest {
     private final MachineTestKit<JournalMachine> kit = MachineTestKit.of(JournalMachine::new);
 
     static Entry entry(String id, long number, int bytes) {
-        Serialized value = new Serialized(20, "m", "x".repeat(bytes).getBytes(UTF_8));
+        Payload value = new Payload(20, "m", "x".repeat(bytes).getBytes(UTF_8));
         return new Entry(id, number, 7, "w", "", List.of("red"), Optional.of(value), Optional.empty());
     }
 

@@ -2,6 +2,7 @@ package io.balsa.persistence.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Index;
@@ -17,7 +18,7 @@ final class OffsetIndexTest {
     private final JournalMachine machine = new JournalMachine();
 
     private void write(String id, long number, String... tags) {
-        Optional<Serialized> value = Optional.of(new Serialized(20, "", new byte[1]));
+        Optional<Payload> value = Optional.of(new Payload(20, "", new byte[1]));
         Entry event = new Entry(id, number, 7, "w", "", List.of(tags), value, Optional.empty());
         machine.applyInTest(new Append(0, List.of(event)));
     }
