@@ -18,8 +18,8 @@
   <properties>
     <module.name>io.balsa.core</module.name>
     <api.skip>false</api.skip>
-    <!-- No program can call this constructor without internal classes, or name the records of a private interface. -->
-    <api.internal>io.balsa.role.Environment#Environment(*,*,*,*,*,*,*,*,*,*,*);io.balsa.kv.Placement$OnDisk;io.balsa.kv.Placement$OnHeap</api.internal>
+    <!-- No program can use these members without internal classes, or name the records of a private interface. -->
+    <api.internal>io.balsa.role.Environment#Environment(*,*,*,*,*,*,*,*,*,*,*);io.balsa.kv.Placement$OnDisk;io.balsa.kv.Placement$OnHeap;io.balsa.client.RaftClient$Setup#RaftClient$Setup(*,*,*,*,*,*);io.balsa.client.RaftClient$Setup#dialer()</api.internal>
   </properties>
 
   <!-- Programs that embed a node bring their own logging backend and HTTP server. -->
