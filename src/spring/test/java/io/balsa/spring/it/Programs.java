@@ -22,9 +22,9 @@ import org.springframework.boot.loader.tools.Repackager;
 
 /** Builds applications from the class path of the tests, and runs them as processes in one folder. */
 final class Programs implements AutoCloseable {
-    /** The parts of the class path that no application has. */
+    /** The parts of the class path that no application has. The core's published POM does not name the client. */
     private static final String OF_TESTS = "junit|opentest4j|assertj|byte-buddy|surefire|spring-test|spring-boot-test"
-            + "|loader-tools|testkit|^server/|^\\d[^/]*/balsa-\\d|pekko-http|jline|picocli";
+            + "|loader-tools|testkit|^server/|^\\d[^/]*/balsa-\\d|pekko-http|jline|picocli|balsa-client-|^client/";
 
     /** Libraries that the starter uses only if they are there. */
     static final String OPTIONAL =
