@@ -39,8 +39,11 @@ final class IgnoredOptions {
         boolean isOffline = OFFLINE.stream().anyMatch(type -> type.isInstance(object))
                 || (object instanceof BackupTools.Save && verb.hasMatchedOption("--data"));
         boolean readsConfig = object instanceof BackupTools.Restore || object instanceof Recover;
+        boolean checksGroup = !(object instanceof BackupTools.Inspect || object instanceof BackupTools.Restore);
         return OF_A_CLUSTER.stream()
-                .filter(option -> isOffline && has(parsed, option) && !(readsConfig && option.equals("--config")))
+                .filter(option -> isOffline && has(parsed, option))
+                .filter(option -> !(readsConfig && option.equals("--config")))
+                .filter(option -> !(checksGroup && option.equals("--group")))
                 .map(option -> option + " has no effect: this verb reads files, and asks no cluster")
                 .findFirst();
     }

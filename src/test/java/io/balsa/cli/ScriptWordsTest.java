@@ -152,7 +152,7 @@ final class ScriptWordsTest {
 
     @Test
     void anOptionWithoutEffectIsRefused() {
-        assertThat(client.run("--group", "g", "log", "dump", "--data", "none").err())
+        assertThat(client.run("--group", "g", "backup", "inspect", "none").err())
                 .startsWith("error: --group has no effect");
         assertThat(client.run("backup", "save", "none/file", "--data", "none", "--timeout", "1s")
                         .err())
