@@ -332,8 +332,10 @@ final class SetToolsIT {
         assertThat(folder.resolve("node-1/gone-0.kept-1")).doesNotExist();
         assertThat(nodes.get(1, "/sets/gone/api/v1/kv").status()).isEqualTo(404);
         verb("backup save " + folder.resolve("backup"));
-        verb("backup restore " + folder.resolve("backup") + " --data " + folder
-                + " --node new --new-cluster-id new --peers new=127.0.0.1:1");
+        String restore = "backup restore " + folder.resolve("backup") + " --data " + folder
+                + " --node new --new-cluster-id new --peers new=127.0.0.1:1";
+        Shell.Result restored = nodes.verb(restore.split(" ", -1));
+        assertThat(restored.code()).as(restored.err()).isZero();
         assertThat(folder.resolve("new/gone-0")).doesNotExist();
         assertThat(folder.resolve("new/larger-0/log").toFile().listFiles((log, name) -> name.endsWith(".log")))
                 .as("all shards read theirs at once")
