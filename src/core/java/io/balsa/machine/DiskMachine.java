@@ -3,6 +3,7 @@ package io.balsa.machine;
 import io.balsa.InternalApi;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.FrozenStore;
+import io.balsa.store.ReadSet;
 import io.balsa.store.Space;
 import io.balsa.store.Store;
 import io.balsa.store.StoreCall;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,7 +61,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     /**
      * Returns whether a query that waits for a change has its answer; see {@link Watchable}. Commands wait meanwhile,
-     * and it is called again after the state has changed, so read a key or two. They also wait while a query is
+     * and it is called again after a write to what it has read, so read a key or two. They also wait while a query is
      * answered that has had to wait. By default no query waits.
      */
     protected boolean isReady(byte[] query, StoreView view) {
@@ -123,12 +123,26 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     @Override
     public final BooleanSupplier readyFor(byte[] query) {
-        AtomicLong askedAt = new AtomicLong(-1);
-        return () -> {
-            boolean ready = askedAt.get() != space.changeCount()
-                    && StoreCall.read(space, version(), currentGeneration(), view -> isReady(query, view));
-            askedAt.set(ready ? -1 : space.changeCount());
-            return ready;
+        return new BooleanSupplier() {
+            /** What the condition has read when it did not hold. */
+            private ReadSet reads;
+
+            private int version;
+            private long generation;
+
+            @Override
+            public boolean getAsBoolean() {
+                if (reads != null && version == version() && generation == currentGeneration() && reads.isCurrent()) {
+                    return false;
+                }
+                ReadSet next = new ReadSet(space);
+                reads = null;
+                version = version();
+                generation = currentGeneration();
+                boolean ready = StoreCall.read(next, version, generation, view -> isReady(query, view));
+                reads = ready ? null : next;
+                return ready;
+            }
         };
     }
 

@@ -101,6 +101,10 @@ public final class BufferedStore {
         older = base;
     }
 
+    boolean isOnHeap() {
+        return parts.isEmpty();
+    }
+
     byte[] find(byte[] key) {
         return LayeredPairs.find(newest, older, key);
     }

@@ -32,6 +32,11 @@ public interface SortedPairs {
          */
         byte[] exchange(byte[] key, byte[] value);
 
+        /** Sets the value of a key that has none. */
+        default void add(byte[] key, byte[] value) {
+            exchange(key, value);
+        }
+
         @Override
         default Mutable within(byte[] prefix) {
             return new PrefixedPairs.Changing(this, prefix);

@@ -26,6 +26,7 @@ public final class Space implements SortedPairs.Mutable {
     private Summary summary = Summary.EMPTY;
     private Optional<FrozenStore> frozen = Optional.empty();
     private long writes;
+    private final RecentWrites recent = new RecentWrites();
 
     /**
      * What is known of the pairs without reading them.
@@ -94,11 +95,16 @@ public final class Space implements SortedPairs.Mutable {
     public void assume(Summary restored) {
         summary = restored;
         writes++;
+        recent.forget();
     }
 
     /** Returns a number that changes with the pairs. */
-    public long changeCount() {
+    long changeCount() {
         return writes;
+    }
+
+    RecentWrites recentWrites() {
+        return recent;
     }
 
     @Override
@@ -116,12 +122,26 @@ public final class Space implements SortedPairs.Mutable {
         byte[] whole = Bytes.join(prefix, key);
         byte[] before = store.find(whole);
         if (before != null || value != null) {
-            assume(new Summary(
-                    summary.bytes() + bytesOf(key.length, value) - bytesOf(key.length, before),
-                    summary.hash() + hashOf(key, value) - hashOf(key, before)));
-            store.write(whole, value);
+            write(key, whole, before, value);
         }
         return before;
+    }
+
+    /** Only a store on the heap checks that the key is new. The replicas of a node's store must all count alike. */
+    @Override
+    public void add(byte[] key, byte[] value) {
+        if (store.isOnHeap() && find(key) != null) {
+            throw new IllegalStateException("putNew has got a key that has a value: use put");
+        }
+        write(key, Bytes.join(prefix, key), null, value);
+    }
+
+    private void write(byte[] key, byte[] whole, byte[] before, byte[] value) {
+        summary = new Summary(
+                summary.bytes() + bytesOf(key.length, value) - bytesOf(key.length, before),
+                summary.hash() + hashOf(key, value) - hashOf(key, before));
+        recent.add(key, writes++);
+        store.write(whole, value);
     }
 
     /** Removes all pairs. */

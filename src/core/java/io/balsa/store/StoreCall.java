@@ -176,6 +176,12 @@ public class StoreCall implements StoreView {
         }
 
         @Override
+        public void putNew(byte[] key, byte[] value) {
+            requireRunning();
+            changed.add(key.clone(), value.clone());
+        }
+
+        @Override
         public boolean delete(byte[] key) {
             requireRunning();
             return changed.exchange(key, null) != null;

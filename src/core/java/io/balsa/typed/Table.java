@@ -66,6 +66,15 @@ public final class Table<K, V> {
 
     /** Stores a value, and replaces an existing one. */
     public void put(Store store, K key, V value) {
+        store.put(bytesOf(key), encoded(value));
+    }
+
+    /** Stores the value of a key that has none, which is faster; see {@link Store#putNew}. */
+    public void putNew(Store store, K key, V value) {
+        store.putNew(bytesOf(key), encoded(value));
+    }
+
+    private byte[] encoded(V value) {
         Objects.requireNonNull(value, "a table has no null values: delete the key");
         ByteArrayOutputStream out = new ByteArrayOutputStream(128);
         try {
@@ -75,7 +84,7 @@ public final class Table<K, V> {
         }
         byte[] bytes = out.toByteArray();
         losses.check(values, value, bytes, 0);
-        store.put(bytesOf(key), bytes);
+        return bytes;
     }
 
     /** Removes a key. Returns whether it had a value. */

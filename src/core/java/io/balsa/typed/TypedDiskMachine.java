@@ -9,6 +9,7 @@ import io.balsa.model.DateStamp;
 import io.balsa.model.EffectReport;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.KeyRange;
+import io.balsa.store.ReadSet;
 import io.balsa.store.SortedPairs;
 import io.balsa.store.Space;
 import io.balsa.store.Store;
@@ -186,7 +187,10 @@ public abstract class TypedDiskMachine extends DiskMachine implements Typed {
     protected final boolean isReady(byte[] query, StoreView view) {
         StoreCall.hide(view, OF_EFFECTS);
         return EffectRequest.decode(query)
-                .map(own -> effectState().isReady(own, effectsIn(view)))
+                .map(own -> {
+                    ReadSet.dependOnAll(view);
+                    return effectState().isReady(own, effectsIn(view));
+                })
                 .orElseGet(() -> tablesOf(view.version())
                         .conditionOf(query, effectState().ownKeys())
                         .test(view));

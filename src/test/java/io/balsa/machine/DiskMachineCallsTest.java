@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,21 @@ final class DiskMachineCallsTest {
         assertThatThrownBy(() -> kept.delete(new byte[1])).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> kept.get(new byte[1])).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(stream::toList).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aNewKeyCountsAsAPutDoesAndAUnitTestSeesOneThatIsNotNew() {
+        Space other = new Space(BufferedStore.onHeap(), "");
+        other.exchange(bytes("a"), bytes("1"));
+        Function<Store, Store> putNew = store -> {
+            store.putNew(bytes("a"), bytes("1"));
+            return store;
+        };
+
+        StoreCall.write(space, 1, 0, putNew);
+
+        assertThat(space.summary()).isEqualTo(other.summary());
+        assertThatThrownBy(() -> StoreCall.write(space, 1, 0, putNew)).hasMessageContaining("use put");
     }
 
     @Test
