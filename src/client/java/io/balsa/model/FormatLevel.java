@@ -126,6 +126,11 @@ public final class FormatLevel {
             return level >= 8;
         }
 
+        /** Whether Balsa's own state machines, such as the journal, may run their newest versions. */
+        public boolean hasNewestMachines() {
+            return level >= 8;
+        }
+
         public boolean isBelowFloor() {
             return level < FLOOR;
         }

@@ -1,5 +1,7 @@
 package io.balsa.role.replica;
 
+import io.balsa.machine.HostedMachines;
+import io.balsa.machine.VersionedByLevel;
 import io.balsa.machine.version.RecordedSchemas;
 import io.balsa.machine.version.SupportedVersions;
 import io.balsa.model.Configuration;
@@ -14,6 +16,7 @@ import io.balsa.role.state.Node;
 import io.balsa.storage.ReplicaFiles;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -25,6 +28,9 @@ final class MachineVersions {
     private final SupportedVersions supported;
     private final RecordedSchemas schemas;
     private final MachineCode code;
+
+    /** The names of the machines that are {@link VersionedByLevel}. */
+    private final List<String> byLevel;
 
     /** A server that joins records no schemas before its first entry, so that it can still get the right code. */
     private boolean isBlank;
@@ -41,6 +47,10 @@ final class MachineVersions {
         this.levels = levels;
         this.supported = new SupportedVersions(code.described().versions());
         this.code = code.described();
+        this.byLevel = HostedMachines.of(code.machine()).versioned().entrySet().stream()
+                .filter(machine -> machine.getValue().code() instanceof VersionedByLevel)
+                .map(Map.Entry::getKey)
+                .toList();
         node.log()
                 .configurationsFrom(node.logCompaction().last().index())
                 .forEach(next -> supported.require(next.decisions()));
@@ -86,7 +96,20 @@ final class MachineVersions {
 
     /** Returns the first configuration of a new cluster. A silent founder may need its oldest versions. */
     Configuration first(Configuration members) {
-        return members.with(supported.atOldest(Decisions.NONE));
+        Decisions oldest = supported.atOldest(Decisions.NONE);
+        return members.with(
+                members.rules().hasNewestMachines()
+                        ? withOwnMachinesOf(supported.sharedWith(List.of(), oldest), oldest)
+                        : oldest);
+    }
+
+    /** Returns the decisions with the versions that Balsa's own machines have in others. */
+    private Decisions withOwnMachinesOf(Decisions others, Decisions decisions) {
+        Decisions next = decisions;
+        for (String machine : byLevel) {
+            next = next.playing(machine, others.version(machine));
+        }
+        return next;
     }
 
     /**
@@ -110,6 +133,7 @@ final class MachineVersions {
                         members.stream().map(Hello.Replica::versions)))
                 .map(versions -> supported.sharedWith(
                         versions.map(SupportedVersions::new).toList(), now.decisions()))
+                .map(next -> now.rules().hasNewestMachines() ? next : withOwnMachinesOf(now.decisions(), next))
                 .filter(next -> !next.equals(now.decisions()) && keepsRoutingKeys(now.decisions(), placement))
                 .map(now::with);
     }

@@ -134,7 +134,7 @@ final class MemberChecks {
                 "cluster",
                 "the state machine " + machine + " stays at version " + running
                         + ", although a member supports a newer one",
-                "start all members of the cluster with the new code; "
+                "start all members of the cluster with the new code, and without raft.format-level; "
                         + view.command("status shows what each supports"))));
     }
 
