@@ -64,6 +64,7 @@
     <!-- The newest Pekko whose artifacts for Scala 3 all resolve everywhere. -->
     <pekko-scala3.version>1.1.3</pekko-scala3.version>
     <pekko-http.version>1.4.2</pekko-http.version>
+    <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.10</config.version>

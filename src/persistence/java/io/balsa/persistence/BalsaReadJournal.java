@@ -15,6 +15,7 @@ import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
+import org.apache.pekko.persistence.query.javadsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.EventTimestampQuery;
@@ -30,8 +31,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * }</pre>
  *
  * <p>Each query emits every event once, in the order of the commits, and includes all events that were acknowledged
- * before it started. Offsets are of the type {@code Sequence}, and exclusive. An offset of another type, or one beyond
- * the end of the journal, fails the stream with an {@link IllegalArgumentException}.
+ * before it started. Offsets are of the type {@code Sequence}, and exclusive. An offset of another journal fails the
+ * stream with an {@link IllegalArgumentException}. If an event adapter splits an event, all parts but the last have
+ * negative offsets, from which a query continues with the next part.
  *
  * <p>A live query is woken by the commit of an event, and outlasts outages. A current query fails after {@code
  * raft.client.timeout} without a leader.
@@ -39,6 +41,7 @@ import org.apache.pekko.stream.javadsl.Source;
 public final class BalsaReadJournal
         implements PersistenceIdsQuery,
                 CurrentPersistenceIdsQuery,
+                PagedPersistenceIdsQuery,
                 EventsByPersistenceIdQuery,
                 CurrentEventsByPersistenceIdQuery,
                 EventsByTagQuery,
@@ -66,6 +69,11 @@ public final class BalsaReadJournal
     @Override
     public Source<String, NotUsed> currentPersistenceIds() {
         return queries.ids(Mode.CURRENT);
+    }
+
+    @Override
+    public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
+        return queries.sortedIds(afterId, limit);
     }
 
     @Override

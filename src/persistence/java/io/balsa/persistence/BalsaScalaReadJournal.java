@@ -11,6 +11,7 @@ import org.apache.pekko.persistence.query.scaladsl.CurrentEventsByTagQuery;
 import org.apache.pekko.persistence.query.scaladsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByTagQuery;
+import org.apache.pekko.persistence.query.scaladsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.CurrentEventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.EventTimestampQuery;
@@ -33,6 +34,7 @@ import scala.jdk.javaapi.OptionConverters;
 public final class BalsaScalaReadJournal
         implements PersistenceIdsQuery,
                 CurrentPersistenceIdsQuery,
+                PagedPersistenceIdsQuery,
                 EventsByPersistenceIdQuery,
                 CurrentEventsByPersistenceIdQuery,
                 EventsByTagQuery,
@@ -57,6 +59,11 @@ public final class BalsaScalaReadJournal
     @Override
     public Source<String, NotUsed> currentPersistenceIds() {
         return queries.ids(Mode.CURRENT).asScala();
+    }
+
+    @Override
+    public Source<String, NotUsed> currentPersistenceIds(Option<String> afterId, long limit) {
+        return queries.sortedIds(OptionConverters.toJava(afterId), limit).asScala();
     }
 
     @Override

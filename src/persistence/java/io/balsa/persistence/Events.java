@@ -2,13 +2,11 @@ package io.balsa.persistence;
 
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome.Refusal;
-import io.balsa.persistence.Pages.Mode;
 import io.balsa.persistence.machine.Entry;
+import io.balsa.persistence.machine.EventRow;
 import io.balsa.persistence.machine.HistoryRequests;
-import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
-import io.balsa.persistence.machine.HistoryRequests.Kind;
-import io.balsa.persistence.machine.HistoryRequests.ReadHighest;
+import io.balsa.persistence.machine.HistoryRequests.Write;
 import io.balsa.persistence.machine.HistoryRequests.Written;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,26 +14,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.PersistentRepr;
-import org.apache.pekko.persistence.journal.Tagged;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Writes, replays and deletes the events of entities. */
 final class Events {
-    private final ActorSystem system;
     private final JournalClient client;
+    private final EventRequests requests;
     private final Payloads payloads;
-    private final Pages pages;
-    private final Turns turns = new Turns();
+    private final Rejections rejected = new Rejections();
 
-    /** The generation in which the first entity has recovered; see {@link Append}. */
-    private final AtomicLong generation = new AtomicLong(HistoryRequests.ANY_GENERATION);
-
-    /** The atomic writes that go into one command. */
+    /** The atomic writes of one actor that are stored together. */
     private static final class Batch {
         private final List<Entry> events = new ArrayList<>();
 
@@ -46,10 +36,9 @@ final class Events {
     }
 
     Events(ActorSystem system) {
-        this.system = system;
         this.client = JournalClient.of(system);
+        this.requests = client.events();
         this.payloads = new Payloads(system);
-        this.pages = new Pages(system, Kind.EVENTS);
     }
 
     /**
@@ -60,21 +49,24 @@ final class Events {
      */
     CompletionStage<List<Optional<Exception>>> write(List<List<PersistentRepr>> writes) {
         List<Optional<Exception>> rejections = new ArrayList<>(Collections.nCopies(writes.size(), Optional.empty()));
-        return turns.take(
-                writes.get(0).get(0).persistenceId(),
-                () -> payloads.apart(() -> batchesOf(writes, rejections))
-                        .thenCompose(batches -> sendInOrder(batches, rejections))
-                        .thenApply(all -> rejections));
+        PersistentRepr first = writes.getFirst().getFirst();
+        return requests.change(
+                first.persistenceId(),
+                () -> payloads.apart(() -> sendInOrder(first, batchesOf(writes, rejections), rejections))
+                        .thenCompose(sent -> sent)
+                        .thenApply(lastStored -> {
+                            if (rejections.getLast().isPresent()) {
+                                rejected.note(first, lastStored);
+                            }
+                            return rejections;
+                        }));
     }
 
     private List<Batch> batchesOf(List<List<PersistentRepr>> writes, List<Optional<Exception>> rejections) {
         List<Batch> batches = new ArrayList<>();
         for (int place = 0; place < writes.size(); place++) {
             try {
-                add(
-                        batches,
-                        place,
-                        writes.get(place).stream().map(this::entryOf).toList());
+                add(batches, place, writes.get(place));
             } catch (Exception unserializable) {
                 rejections.set(
                         place,
@@ -85,103 +77,94 @@ final class Events {
         return batches;
     }
 
-    private CompletionStage<?> sendInOrder(List<Batch> batches, List<Optional<Exception>> rejections) {
-        CompletionStage<?> sent = CompletableFuture.completedFuture(null);
-        for (Batch batch : batches) {
-            sent = sent.thenCompose(before -> send(batch, rejections));
+    private void add(List<Batch> batches, int place, List<PersistentRepr> write) {
+        List<Entry> entries = new ArrayList<>(write.size());
+        long bytes = 0;
+        for (PersistentRepr event : write) {
+            long time = event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp();
+            entries.add(payloads.entryOf(event, time));
+            bytes += entries.getLast().size();
         }
-        return sent;
-    }
-
-    Entry entryOf(PersistentRepr event) {
-        Object value = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
-        List<String> tags = event.payload() instanceof Tagged tagged
-                ? List.copyOf(CollectionConverters.asJava(tagged.tags()))
-                : List.of();
-        return new Entry(
-                        event.persistenceId(),
-                        event.sequenceNr(),
-                        event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp(),
-                        event.writerUuid(),
-                        event.manifest(),
-                        tags,
-                        Optional.of(payloads.write(value)),
-                        payloads.writeMetadata(event.metadata()))
-                .withFittingTexts();
-    }
-
-    private void add(List<Batch> batches, int place, List<Entry> write) {
-        long bytes = write.stream().mapToLong(Entry::size).sum();
-        if (batches.isEmpty() || batches.get(batches.size() - 1).bytes + bytes > client.batchBytes()) {
+        if (batches.isEmpty() || batches.getLast().bytes + bytes > client.batchBytes()) {
             batches.add(new Batch());
         }
-        Batch last = batches.get(batches.size() - 1);
-        last.events.addAll(write);
+        Batch last = batches.getLast();
+        last.events.addAll(entries);
         last.places.add(place);
         last.bytes += bytes;
     }
 
-    private CompletionStage<Void> send(Batch batch, List<Optional<Exception>> rejections) {
-        return append(batch.events).exceptionallyCompose(failure -> {
-            if (Stages.causeOf(failure) instanceof RefusedException refused
-                    && refused.refusal() == Refusal.TOO_LARGE
-                    && batch.places.size() == 1) {
-                rejections.set(batch.places.get(0), Optional.of(refused));
-                return CompletableFuture.completedFuture(null);
-            }
-            return CompletableFuture.failedFuture(failure);
-        });
+    /** Returns the number of the last event that the actor then knows to be stored. */
+    private CompletionStage<Long> sendInOrder(
+            PersistentRepr first, List<Batch> batches, List<Optional<Exception>> rejections) {
+        CompletionStage<Long> sent = CompletableFuture.completedFuture(rejected.takeStoredBefore(first));
+        for (Batch batch : batches) {
+            sent = sent.thenCompose(after -> send(after, batch, rejections));
+        }
+        return sent;
     }
 
-    /** Stores events in one command. The caller sees to the order of an entity's commands. */
-    CompletionStage<Void> append(List<Entry> events) {
-        return client.submit(new Append(generation.get(), events))
-                .thenAccept(written -> requireStored(written, events.get(0)));
+    private CompletionStage<Long> send(long after, Batch batch, List<Optional<Exception>> rejections) {
+        Write write = new Write(after, batch.events);
+        return requests.append(write, batch.bytes)
+                .thenApply(written -> lastOf(write, written))
+                .exceptionallyCompose(failure -> {
+                    if (Stages.causeOf(failure) instanceof RefusedException refused
+                            && refused.refusal() == Refusal.TOO_LARGE
+                            && batch.places.size() == 1) {
+                        rejections.set(batch.places.getFirst(), Optional.of(refused));
+                        return CompletableFuture.completedFuture(after);
+                    }
+                    return CompletableFuture.failedFuture(failure);
+                });
     }
 
-    private static void requireStored(Written written, Entry first) {
-        if (!written.stored()) {
-            throw new IllegalStateException("event " + first.sequenceNr() + " of " + first.persistenceId()
-                    + " was not stored, because the journal's highest sequence number is " + written.highest() + ": "
-                    + (written.highest() >= first.sequenceNr()
-                            ? "another actor has written with this persistence id. Run each entity only once"
+    private static long lastOf(Write write, Written written) {
+        if (written.equals(Written.CLOSED)) {
+            throw new IllegalStateException(HistoryRequests.IMPORT_IS_OPEN);
+        } else if (!written.stored()) {
+            throw new IllegalStateException("event " + write.events().getFirst().sequenceNr() + " of "
+                    + write.persistenceId() + " was not stored, because the journal's highest sequence number is "
+                    + written.highest() + ": "
+                    + (written.highest() > write.after()
+                            ? "another actor has written with this persistence id, or the entity was erased. Run each"
+                                    + " entity only once"
                             : "a restore or forced recovery has lost events. Restart the application"));
         }
+        return write.events().getLast().sequenceNr();
     }
 
-    CompletionStage<Long> highest(String persistenceId) {
-        return turns.take(persistenceId, () -> client.read(new ReadHighest(persistenceId)))
-                .thenApply(highest -> {
-                    generation.compareAndSet(HistoryRequests.ANY_GENERATION, highest.generation());
-                    return highest.sequenceNr();
-                });
+    /** @param after the sequence number after which the replay will begin */
+    CompletionStage<Long> highest(String persistenceId, long after) {
+        return requests.highest(persistenceId, after);
     }
 
     /** Each step takes its own turn, so the entity keeps writing during a long deletion. */
     CompletionStage<Void> delete(String persistenceId, long through) {
-        return turns.take(persistenceId, () -> client.submit(new DeleteEvents(persistenceId, through)))
+        return requests.change(persistenceId, () -> client.submit(new DeleteEvents(persistenceId, through)))
                 .thenCompose(step ->
                         step.done() ? CompletableFuture.completedFuture(null) : delete(persistenceId, step.through()));
     }
 
     CompletionStage<Void> replay(String persistenceId, long from, long to, long max, Consumer<PersistentRepr> actor) {
-        return payloads.eachApart(
-                        pages.ofEntity(persistenceId, from, to, Mode.CURRENT), stored -> eventOf(stored.entry()))
-                .take(max)
-                .runForeach(actor::accept, system)
-                .thenAccept(done -> {});
+        ReplayPages pages = new ReplayPages(requests, persistenceId, Math.max(1, from) - 1, to);
+        return payloads.apart(() -> {
+            for (long left = max; left > 0 && pages.hasNext(); ) {
+                List<byte[]> rows = pages.next();
+                deliver(rows.subList(0, (int) Math.min(left, rows.size())), to, actor);
+                left -= rows.size();
+            }
+            return null;
+        });
     }
 
-    private PersistentRepr eventOf(Entry entry) {
-        PersistentRepr event = PersistentRepr.apply(
-                        payloads.read(entry.value().orElseThrow()),
-                        entry.sequenceNr(),
-                        entry.persistenceId(),
-                        entry.manifest(),
-                        false,
-                        ActorRef.noSender(),
-                        entry.writer())
-                .withTimestamp(entry.timestamp());
-        return entry.metadata().map(payloads::read).map(event::withMetadata).orElse(event);
+    private void deliver(List<byte[]> rows, long to, Consumer<PersistentRepr> actor) {
+        for (byte[] row : rows) {
+            Entry entry = EventRow.of(row).stored().entry();
+            if (entry.sequenceNr() > to) {
+                return;
+            }
+            actor.accept(payloads.eventOf(entry));
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.persistence;
 import io.balsa.persistence.Pages.Mode;
 import io.balsa.persistence.machine.HistoryRequests;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -10,6 +11,7 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.javadsl.DurableStateStorePagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.DurableStateStoreBySliceQuery;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
@@ -20,6 +22,7 @@ import org.apache.pekko.stream.javadsl.Source;
 record JavaStateStore(States states, Persistence persistence)
         implements DurableStateUpdateStore<Object>,
                 DurableStateStoreQuery<Object>,
+                DurableStateStorePagedPersistenceIdsQuery<Object>,
                 DurableStateStoreBySliceQuery<Object> {
     @Override
     public CompletionStage<GetObjectResult<Object>> getObject(String persistenceId) {
@@ -62,6 +65,11 @@ record JavaStateStore(States states, Persistence persistence)
     public Source<DurableStateChange<Object>, NotUsed> currentChangesBySlices(
             String entityType, int minSlice, int maxSlice, Offset offset) {
         return states.inSlices(entityType, minSlice, maxSlice, offset, Mode.CURRENT);
+    }
+
+    @Override
+    public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
+        return states.sortedIds(afterId, limit);
     }
 
     @Override

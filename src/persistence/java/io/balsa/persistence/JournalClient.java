@@ -3,8 +3,12 @@ package io.balsa.persistence;
 import com.typesafe.config.Config;
 import io.balsa.client.Connection;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
 import io.balsa.client.UnavailableException;
+import io.balsa.client.delivery.Outcome.Refusal;
 import io.balsa.pekko.Balsa;
+import io.balsa.persistence.machine.HistoryRequests;
+import io.balsa.persistence.machine.ImportRequests.IsClosed;
 import io.balsa.persistence.machine.JournalMachine;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
@@ -40,6 +44,7 @@ final class JournalClient implements Extension {
     private final Connection connection;
     private final TypedClient machine;
     private final int batchBytes;
+    private final EventRequests events;
 
     private static final class Id extends AbstractExtensionId<JournalClient> {
         @Override
@@ -54,8 +59,9 @@ final class JournalClient implements Extension {
         connection = Balsa.get(system).connection();
         namesACluster = config.hasPath("raft.cluster-id");
         isOnlyAClient = !mayBeMember(config);
-        machine = TypedClient.of(connection.machine(JournalMachine.NAME), JournalMachine.CODECS);
+        machine = JournalMachine.client(connection);
         batchBytes = (int) Math.min(LARGEST_BATCH, config.getBytes("raft.max-command-size") / 4);
+        events = new EventRequests(this);
     }
 
     /** Returns whether the process may be one of the nodes of a cluster. */
@@ -68,6 +74,10 @@ final class JournalClient implements Extension {
         return ID.get(system);
     }
 
+    EventRequests events() {
+        return events;
+    }
+
     /** Returns the size of a batch of events, or of a part of a snapshot, which certainly fits into a command. */
     int batchBytes() {
         return batchBytes;
@@ -78,11 +88,24 @@ final class JournalClient implements Extension {
     }
 
     <R> CompletionStage<R> read(Query<R> query) {
-        return request(() -> machine.read(query));
+        return request(() -> machine.read(query)).exceptionallyCompose(this::explained);
     }
 
-    <R> CompletionStage<R> await(Query<R> query, Duration wait) {
-        return request(() -> machine.await(query, wait));
+    /** @param wait how long the query waits for its condition; zero for a plain read */
+    <R> CompletionStage<R> ask(Query<R> query, Duration wait) {
+        return wait.isZero()
+                ? read(query)
+                : request(() -> machine.await(query, wait)).exceptionallyCompose(this::explained);
+    }
+
+    private <R> CompletionStage<R> explained(Throwable failure) {
+        if (Stages.causeOf(failure) instanceof RefusedException refused && refused.refusal() == Refusal.FAILED_QUERY) {
+            return request(() -> machine.read(new IsClosed()))
+                    .exceptionally(unknown -> false)
+                    .thenCompose(isClosed -> CompletableFuture.failedFuture(
+                            isClosed ? new IllegalStateException(HistoryRequests.IMPORT_IS_OPEN) : failure));
+        }
+        return CompletableFuture.failedFuture(failure);
     }
 
     private <R> CompletionStage<R> request(Supplier<CompletionStage<R>> send) {

@@ -48,6 +48,6 @@ public final class JournalPlugin extends AsyncWriteJournal {
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-        return Stages.future(events().highest(persistenceId));
+        return Stages.future(events().highest(persistenceId, fromSequenceNr));
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.persistence;
 import io.balsa.persistence.machine.Entry;
 import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
+import io.balsa.persistence.machine.SnapshotRequests.Header;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,8 +13,12 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.serialization.AsyncSerializer;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serialization$;
@@ -22,6 +27,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.stream.javadsl.Source;
 import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 import scala.jdk.javaapi.OptionConverters;
 import scala.util.Try;
@@ -38,12 +44,8 @@ final class Payloads {
     Payloads(ActorSystem system) {
         this.system = (ExtendedActorSystem) system;
         this.serialization = SerializationExtension.get(system);
-        ClassLoader application = this.system.dynamicAccess().classLoader();
-        this.ownThread = task -> {
-            Thread thread = Thread.ofVirtual().name("balsa-serializer").unstarted(task);
-            thread.setContextClassLoader(application);
-            thread.start();
-        };
+        this.ownThread = new ApplicationThreads(
+                "balsa-serializer", this.system.dynamicAccess().classLoader());
     }
 
     /** Runs a conversion on a thread of its own. */
@@ -117,7 +119,47 @@ final class Payloads {
                 .toCompletableFuture();
     }
 
-    Optional<Payload> writeMetadata(Option<Object> metadata) {
+    Entry entryOf(PersistentRepr event, long timestamp) {
+        Object value = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
+        List<String> tags = event.payload() instanceof Tagged tagged
+                ? List.copyOf(CollectionConverters.asJava(tagged.tags()))
+                : List.of();
+        return new Entry(
+                        event.persistenceId(),
+                        event.sequenceNr(),
+                        timestamp,
+                        event.writerUuid(),
+                        event.manifest(),
+                        tags,
+                        Optional.of(write(value)),
+                        writeMetadata(event.metadata()))
+                .withFittingTexts();
+    }
+
+    PersistentRepr eventOf(Entry entry) {
+        PersistentRepr event = PersistentRepr.apply(
+                        read(entry.value().orElseThrow()),
+                        entry.sequenceNr(),
+                        entry.persistenceId(),
+                        entry.manifest(),
+                        false,
+                        ActorRef.noSender(),
+                        entry.writer())
+                .withTimestamp(entry.timestamp());
+        return entry.metadata().map(this::read).map(event::withMetadata).orElse(event);
+    }
+
+    Header headerOf(SnapshotMetadata metadata, Payload snapshot) {
+        return new Header(
+                metadata.persistenceId(),
+                metadata.sequenceNr(),
+                metadata.timestamp(),
+                snapshot.serializer(),
+                snapshot.manifest(),
+                writeMetadata(metadata.metadata()));
+    }
+
+    private Optional<Payload> writeMetadata(Option<Object> metadata) {
         return OptionConverters.toJava(metadata).map(this::write);
     }
 

@@ -13,9 +13,10 @@ public final class QueryPlugin implements ReadJournalProvider {
     private final Persistence persistence;
 
     public QueryPlugin(ExtendedActorSystem system, Config settings, String path) {
-        new Section(path, settings).requireUsable();
+        Section section = new Section(path, settings);
+        section.requireUsable();
         this.persistence = Persistence.get(system);
-        this.queries = new EventQueries(system, persistence.adaptersFor(settings.getString("write-plugin")));
+        this.queries = new EventQueries(system, section.adapters(system));
     }
 
     @Override

@@ -7,19 +7,23 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.scaladsl.DurableStateStorePagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.DurableStateStoreBySliceQuery;
 import org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.scaladsl.GetObjectResult;
 import org.apache.pekko.stream.scaladsl.Source;
+import scala.Option;
 import scala.collection.immutable.Range;
 import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
+import scala.jdk.javaapi.OptionConverters;
 
 /** The durable state store for Scala, which {@code DurableStateBehavior} also uses in Java. */
 record ScalaStateStore(States states, Persistence persistence)
         implements DurableStateUpdateStore<Object>,
                 DurableStateStoreQuery<Object>,
+                DurableStateStorePagedPersistenceIdsQuery<Object>,
                 DurableStateStoreBySliceQuery<Object> {
     @Override
     public Future<GetObjectResult<Object>> getObject(String persistenceId) {
@@ -64,6 +68,11 @@ record ScalaStateStore(States states, Persistence persistence)
             String entityType, int minSlice, int maxSlice, Offset offset) {
         return states.inSlices(entityType, minSlice, maxSlice, offset, Mode.CURRENT)
                 .asScala();
+    }
+
+    @Override
+    public Source<String, NotUsed> currentPersistenceIds(Option<String> afterId, long limit) {
+        return states.sortedIds(OptionConverters.toJava(afterId), limit).asScala();
     }
 
     @Override

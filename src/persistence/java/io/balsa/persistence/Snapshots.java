@@ -7,16 +7,13 @@ import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
-import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
 import io.balsa.persistence.machine.SnapshotRequests.Found;
 import io.balsa.persistence.machine.SnapshotRequests.Header;
 import io.balsa.persistence.machine.SnapshotRequests.ReadPart;
 import io.balsa.persistence.machine.SnapshotRequests.SaveSnapshot;
 import io.balsa.persistence.machine.SnapshotRequests.Saved;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,14 +41,12 @@ final class Snapshots {
 
     private Supplier<CompletionStage<Void>> uploadOf(SnapshotMetadata metadata, Object snapshot) {
         Payload payload = payloads.write(snapshot);
-        Header header = new Header(
-                metadata.persistenceId(),
-                metadata.sequenceNr(),
-                metadata.timestamp(),
-                payload.serializer(),
-                payload.manifest(),
-                payloads.writeMetadata(metadata.metadata()));
-        return () -> upload(header, payload.bytes(), 0, SnapshotRequests.NEW_UPLOAD);
+        Header header = payloads.headerOf(metadata, payload);
+        return () -> upload(header, payload.bytes());
+    }
+
+    CompletionStage<Void> upload(Header header, byte[] bytes) {
+        return upload(header, bytes, 0, SnapshotRequests.NEW_UPLOAD);
     }
 
     private CompletionStage<Void> upload(Header header, byte[] bytes, int from, long upload) {
@@ -60,7 +55,8 @@ final class Snapshots {
         boolean isLast = to == bytes.length;
         return client.submit(isLast ? new SaveSnapshot(header, part) : part)
                 .exceptionallyCompose(failure -> abort(upload, failure))
-                .thenApply(number -> number.orElseThrow(() -> failure(header, "took too long to send; save it again")))
+                .thenApply(number -> number.orElseThrow(() ->
+                        failure(header, "was not saved, because it took too long to send, or its entity was erased")))
                 .thenCompose(
                         number -> isLast ? CompletableFuture.completedFuture(null) : upload(header, bytes, to, number));
     }
@@ -78,38 +74,42 @@ final class Snapshots {
     CompletionStage<Optional<SelectedSnapshot>> load(Criteria criteria) {
         return turns.take(
                 criteria.persistenceId(),
-                () -> client.read(new FindSnapshot(criteria))
-                        .thenCompose(found -> found.map(this::download).orElseGet(Snapshots::none)));
+                () -> client.events()
+                        .snapshot(criteria)
+                        .thenCompose(found -> found.map(this::load).orElseGet(Snapshots::none)));
     }
 
     private static CompletionStage<Optional<SelectedSnapshot>> none() {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
-    private CompletionStage<Optional<SelectedSnapshot>> download(Found found) {
+    private CompletionStage<Optional<SelectedSnapshot>> load(Found found) {
+        Header header = found.saved().header();
+        return download(found).thenCompose(bytes -> payloads.apart(() -> Optional.of(snapshotOf(header, bytes))));
+    }
+
+    CompletionStage<byte[]> download(Found found) {
         Saved saved = found.saved();
-        List<byte[]> parts = new ArrayList<>(List.of(found.firstPart()));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(found.firstPart().length);
+        bytes.writeBytes(found.firstPart());
         CompletionStage<?> read = CompletableFuture.completedFuture(null);
         for (int number = 1; number < saved.parts(); number++) {
             ReadPart next = new ReadPart(saved.upload(), number);
             read = read.thenCompose(before -> client.read(next))
-                    .thenAccept(part -> parts.add(part.orElseThrow(
+                    .thenAccept(part -> bytes.writeBytes(part.orElseThrow(
                             () -> failure(saved.header(), "was deleted while it was read; recover again"))));
         }
-        return read.thenCompose(all -> payloads.apart(() -> Optional.of(snapshotOf(saved.header(), parts))));
+        return read.thenApply(all -> bytes.toByteArray());
     }
 
-    private SelectedSnapshot snapshotOf(Header header, List<byte[]> parts) {
-        ByteBuffer bytes =
-                ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
-        parts.forEach(bytes::put);
+    private SelectedSnapshot snapshotOf(Header header, byte[] bytes) {
         return new SelectedSnapshot(
                 new SnapshotMetadata(
                         header.persistenceId(),
                         header.sequenceNr(),
                         header.timestamp(),
                         payloads.readMetadata(header.metadata())),
-                payloads.read(new Payload(header.serializer(), header.manifest(), bytes.array())));
+                payloads.read(new Payload(header.serializer(), header.manifest(), bytes)));
     }
 
     CompletionStage<Void> delete(Criteria criteria) {

@@ -26,6 +26,11 @@ final class Stages {
         return result;
     }
 
+    /** Blocks, which only a thread of {@link Payloads#apart} may do. */
+    static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
     static <T> Future<T> future(CompletionStage<T> stage) {
         return FutureConverters.asScala(unwrapped(stage));
     }

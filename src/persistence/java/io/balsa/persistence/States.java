@@ -3,11 +3,13 @@ package io.balsa.persistence;
 import io.balsa.persistence.Pages.Mode;
 import io.balsa.persistence.machine.Entry;
 import io.balsa.persistence.machine.Entry.Payload;
+import io.balsa.persistence.machine.HistoryRequests;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
-import io.balsa.persistence.machine.HistoryRequests.Kind;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
+import io.balsa.persistence.machine.HistoryRequests.Written;
+import io.balsa.persistence.machine.Inspection.Kind;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +72,7 @@ final class States {
     }
 
     CompletionStage<Done> delete(String persistenceId, long revision) {
-        Entry deleted = entryOf(persistenceId, revision, List.of(), Optional.empty());
+        Entry deleted = Entry.deletion(persistenceId, revision, System.currentTimeMillis());
         return put(persistenceId, CompletableFuture.completedFuture(deleted), DeleteRevisionException::new);
     }
 
@@ -86,7 +88,9 @@ final class States {
 
     private CompletionStage<Done> send(Entry state, Function<String, RuntimeException> conflict) {
         return client.submit(new PutState(state)).thenApply(written -> {
-            if (!written.stored()) {
+            if (written.equals(Written.CLOSED)) {
+                throw new IllegalStateException(HistoryRequests.IMPORT_IS_OPEN);
+            } else if (!written.stored()) {
                 throw conflict.apply("revision " + state.sequenceNr() + " of " + state.persistenceId()
                         + " was not stored, because the store has revision " + written.highest()
                         + ": read the state again, and run each entity only once");
@@ -96,11 +100,16 @@ final class States {
     }
 
     Source<DurableStateChange<Object>, NotUsed> withTag(String tag, Offset offset, Mode mode) {
-        return payloads.eachApart(pages.withTag(tag, offset, mode), this::changeOf);
+        return Pages.from(offset, start -> payloads.eachApart(pages.withTag(tag, start, mode), this::changeOf));
     }
 
     Source<DurableStateChange<Object>, NotUsed> inSlices(String type, int min, int max, Offset offset, Mode mode) {
-        return payloads.eachApart(pages.inSlices(type, min, max, offset, mode), this::changeOf);
+        return Pages.from(
+                offset, start -> payloads.eachApart(pages.inSlices(type, min, max, start, mode), this::changeOf));
+    }
+
+    Source<String, NotUsed> sortedIds(Optional<String> after, long limit) {
+        return pages.sortedIds(after, limit);
     }
 
     private DurableStateChange<Object> changeOf(Stored stored) {

@@ -128,7 +128,7 @@ final class ArchitectureTest {
                             "client",
                             "measure",
                             "monitor")),
-            Map.entry("persistence.machine", List.of("machine", "store", "typed")),
+            Map.entry("persistence.machine", List.of("client", "machine", "store", "typed")),
             Map.entry("typed", List.of("client", "kv", "lock", "machine", "store")),
             Map.entry("coordination", List.of("client", "kv", "lock", "machine", "protocol.reply", "typed")),
             Map.entry("show", List.of("client", "config", "coordination", "kv", "lock", "protocol", "typed")),
@@ -197,7 +197,12 @@ final class ArchitectureTest {
 
     /** The entry points, which may import everything. */
     private static final List<String> ENTRY_POINTS = List.of(
-            "io.balsa", "io.balsa.launcher..", "io.balsa.pekko..", "io.balsa.persistence", "io.balsa.testkit..");
+            "io.balsa",
+            "io.balsa.launcher..",
+            "io.balsa.pekko..",
+            "io.balsa.persistence",
+            "io.balsa.persistence.projection",
+            "io.balsa.testkit..");
 
     /**
      * The values and annotations in {@code io.balsa}, which every package may use. The other classes there are {@link

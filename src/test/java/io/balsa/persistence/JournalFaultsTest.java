@@ -108,6 +108,7 @@ final class JournalFaultsTest {
                 assertThatThrownBy(() -> join(queries.currentPersistenceIds().run(system)))
                         .hasRootCauseInstanceOf(UnavailableException.class);
             }
+            assertThat(join(new JournalReadiness(system.classicSystem()).get())).isFalse();
             node.restart();
             ActorSystem<Void> patient = Applications.start(folder, PekkoApplications.clientOf(cluster));
             try {

@@ -6,19 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.it.fixture.PekkoApplications;
+import io.balsa.persistence.ClassicEntity.Failed;
 import io.balsa.persistence.ClassicEntity.Recovered;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
-import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.ReadJournal;
 import org.apache.pekko.stream.javadsl.Source;
@@ -28,45 +29,41 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves a list of events in, with the snapshots of Pekko's local store. */
+/** Imports from plug-ins other than JDBC's: Pekko's journal in memory, and its local snapshot store. */
 @Tag("long")
 final class JournalImportTest {
-    private static final List<EventEnvelope> OLD = new CopyOnWriteArrayList<>();
     private static final String SETTINGS = """
-            jdbc-read-journal.class = "io.balsa.persistence.JournalImportTest$OldJournal"
-            jdbc-snapshot-store = ${pekko.persistence.snapshot-store.local} { dir = ${raft.data-dir}/snapshots }
+            old.journal = ${pekko.persistence.journal.inmem}
+            old.snapshot = ${pekko.persistence.snapshot-store.local} { dir = ${raft.data-dir}/snapshots }
+            old.query.class = "io.balsa.persistence.JournalImportTest$OldQueries"
+            adapted = ${old} {
+              journal.event-adapters.twice = "io.balsa.persistence.QueryPluginTest$Twice"
+              journal.event-adapter-bindings."java.lang.Long" = twice
+            }
             """;
 
     private ActorSystem<Void> system;
 
-    /** The queries of the other journal. */
-    public static final class OldJournal
-            implements ReadJournalProvider, ReadJournal, CurrentPersistenceIdsQuery, CurrentEventsByPersistenceIdQuery {
+    /** Lists one entity. */
+    public static final class OldQueries implements ReadJournalProvider, ReadJournal, CurrentPersistenceIdsQuery {
         @Override
-        public OldJournal scaladslReadJournal() {
+        public OldQueries scaladslReadJournal() {
             return this;
         }
 
         @Override
-        public OldJournal javadslReadJournal() {
+        public OldQueries javadslReadJournal() {
             return this;
         }
 
         @Override
         public Source<String, NotUsed> currentPersistenceIds() {
-            return Source.from(
-                    OLD.stream().map(EventEnvelope::persistenceId).distinct().toList());
-        }
-
-        @Override
-        public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(String id, long from, long to) {
-            return Source.from(OLD).filter(one -> one.persistenceId().equals(id) && one.sequenceNr() >= from);
+            return Source.single("ann");
         }
     }
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        OLD.clear();
         system = Applications.start(folder, SETTINGS);
     }
 
@@ -75,84 +72,76 @@ final class JournalImportTest {
         PekkoApplications.stop(system);
     }
 
-    private static void add(String id, long number, Object event) {
-        OLD.add(new EventEnvelope(Offset.noOffset(), id, number, event, 1000 + number));
+    private ClassicEntity old(String id) {
+        return ClassicEntity.recover(system, id, "old.journal", "old.snapshot");
     }
 
     private CompletionStage<Offset> copy() {
-        // begin import
-        CompletionStage<Offset> copied =
-                JournalImport.run(system, "jdbc-read-journal", "jdbc-snapshot-store", envelope -> Set.of("carts"));
-        // end import
-        return copied;
+        return JournalImport.run(system, "old.query", "old.snapshot", envelope -> Set.of("carts"));
     }
 
     @Test
-    void keepsNumbersTimesAndSnapshotsAndContinuesWhereItHasStopped() {
-        ClassicEntity.recover(system, "ann", "pekko.persistence.journal.inmem", "jdbc-snapshot-store")
-                .persist("one", "two")
-                .act(actor -> actor.saveSnapshot("both"))
-                .expect(SaveSnapshotSuccess.class);
-        add("ann", 3, "three");
-        add("bob", 1, "one");
-        join(copy());
-        add("ann", 5, "five");
+    void bringsAllPagesWithTheSnapshotAndLaterAnEntityThatWasForgotten() {
+        ClassicEntity ann = old("ann").persist(IntStream.range(0, 1200).boxed().toArray());
+        ann.act(actor -> actor.saveSnapshot("all")).expect(SaveSnapshotSuccess.class);
+        ann.persist("last");
+        old("emptied").persist("a", "b").act(actor -> actor.deleteMessages(2)).expect(DeleteMessagesSuccess.class);
 
         Offset end = join(copy());
 
-        Recovered ann = ClassicEntity.recover(system, "ann").recovered();
-        assertThat(ann.snapshot().snapshot()).isEqualTo("both");
-        assertThat(ann.events()).containsExactly("three", "five");
-        assertThat(ann.lastSequenceNr()).isEqualTo(5);
         List<EventEnvelope> carts =
                 all(Applications.queries(system).currentEventsByTag("carts", Offset.noOffset()), system);
-        assertThat(carts).extracting(EventEnvelope::timestamp).containsExactlyInAnyOrder(1003L, 1001L, 1005L);
-        assertThat(carts.get(2).offset()).isEqualTo(end);
+        assertThat(carts).hasSize(1201).last().extracting(EventEnvelope::offset).isEqualTo(end);
+        ClassicEntity moved = ClassicEntity.recover(system, "ann");
+        assertThat(moved.recovered().snapshot().snapshot()).isEqualTo("all");
+        assertThat(moved.recovered().events()).containsExactly("last");
+        moved.persist("on Balsa");
+
+        join(JournalImport.run(system, "old.query", "old.snapshot", _ -> Set.of("carts"), Source.single("emptied")));
+
+        assertThat(ClassicEntity.recover(system, "emptied").recovered()).isEqualTo(new Recovered(null, List.of(), 2));
+        assertThat(ClassicEntity.recover(system, "ann").recovered().events()).containsExactly("last", "on Balsa");
     }
 
     @Test
-    void neverContinuesAnEntityThatHasRunOnBalsa() {
-        add("ann", 1, "old");
-        add("ann", 2, "older");
-        ClassicEntity.recover(system, "ann").persist("new");
+    void neverContinuesAnEntityThatHasRunOnBalsaEvenIfItsEventsAreDeleted() {
+        old("ann").persist("old", "older");
+        ClassicEntity.recover(system, "ann")
+                .persist("new")
+                .act(actor -> actor.deleteMessages(1))
+                .expect(DeleteMessagesSuccess.class);
 
-        assertThatThrownBy(() -> join(copy())).hasMessageContaining("ann has already run on Balsa");
-
-        assertThat(ClassicEntity.recover(system, "ann").recovered().events()).containsExactly("new");
-    }
-
-    @Test
-    void copiesTheSnapshotOfAnEntityThatOnlyTheCallerLists() {
-        ClassicEntity.recover(system, "emptied", "pekko.persistence.journal.inmem", "jdbc-snapshot-store")
-                .persist("one")
-                .act(actor -> actor.saveSnapshot("state"))
-                .expect(SaveSnapshotSuccess.class);
-        add("ann", 1, "one");
-        Source<String, NotUsed> withSnapshots = Source.from(List.of("ann", "emptied"));
-
-        join(JournalImport.run(system, "jdbc-read-journal", "jdbc-snapshot-store", any -> Set.of(), withSnapshots));
-
-        Recovered emptied = ClassicEntity.recover(system, "emptied").recovered();
-        assertThat(emptied.snapshot().snapshot()).isEqualTo("state");
-        assertThat(emptied.lastSequenceNr()).isEqualTo(1);
-        assertThat(ClassicEntity.recover(system, "ann").recovered().events()).containsExactly("one");
-    }
-
-    @Test
-    void neverCopiesHalfOfASplitEvent() {
-        add("ann", 1, "x".repeat(300_000));
-        add("ann", 1, "x".repeat(300_000));
-
-        assertThatThrownBy(() -> join(copy())).hasMessageContaining("splits event 1 of ann");
+        assertThatThrownBy(() -> join(copy())).hasMessageContaining("ann: it has already run on Balsa");
 
         assertThat(ClassicEntity.recover(system, "ann").recovered().events()).isEmpty();
     }
 
     @Test
-    void failsWithoutTheOtherSnapshotStore() {
-        add("ann", 1, "one");
+    void keepsEntitiesOutAfterAFailureAndThenContinues() {
+        old("ann").persist(IntStream.range(0, 5000).boxed().toArray()).persist("last");
+        CompletionStage<Offset> failing = JournalImport.run(system, "old.query", "old.snapshot", envelope -> {
+            assertThat(envelope.event()).isNotEqualTo("last");
+            return Set.of("carts");
+        });
+        assertThatThrownBy(() -> join(failing)).hasMessageContaining("last");
+        assertThat(ClassicEntity.start(system, "ann", "", "")
+                        .expect(Failed.class)
+                        .cause())
+                .hasMessageContaining("an import into this journal is unfinished");
 
-        assertThatThrownBy(() -> join(JournalImport.run(system, "jdbc-read-journal", "misspelt", any -> Set.of())))
+        join(copy());
+
+        assertThat(ClassicEntity.recover(system, "ann").recovered().events()).hasSize(5001);
+    }
+
+    @Test
+    void refusesWhatItWouldCopyWrongly() {
+        assertThatThrownBy(() -> join(JournalImport.run(system, "old.query", "misspelt", _ -> Set.of())))
                 .hasMessageContaining("misspelt");
+        assertThatThrownBy(() -> join(JournalImport.run(system, "adapted.query", "old.snapshot", _ -> Set.of())))
+                .hasMessageContaining("move event-adapters");
+        assertThatThrownBy(() ->
+                        join(JournalImport.run(system, BalsaReadJournal.IDENTIFIER, "old.snapshot", _ -> Set.of())))
+                .hasMessageContaining("Balsa's own");
     }
 }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.it.fixture.PekkoApplications;
+import io.balsa.it.fixture.Waiting;
 import io.balsa.persistence.ClassicEntity.Failed;
 import io.balsa.persistence.ClassicEntity.Recovered;
 import io.balsa.persistence.ClassicEntity.Rejected;
 import io.balsa.persistence.ClassicEntity.Stored;
+import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import java.io.NotSerializableException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +69,39 @@ final class JournalPluginTest {
 
         assertThat(failed.cause()).hasMessageContaining("another actor has written");
         assertThat(entity("twice").recovered().events()).containsExactly("first");
+    }
+
+    @Test
+    void aSecondWriterFailsEvenAfterARejection() {
+        List<Object> wrong = List.of(new Object(), new byte[2 * MIB]);
+        for (Object event : wrong) {
+            String id = "seat-" + wrong.indexOf(event);
+            ClassicEntity first = entity(id);
+            first.act(actor -> actor.write(List.of(event))).expect(Rejected.class);
+            first.act(actor -> actor.write(List.of(event))).expect(Rejected.class);
+            entity(id).persist("sold");
+
+            first.act(actor -> actor.write(List.of("sold again"))).expect(Failed.class);
+
+            assertThat(entity(id).recovered().events()).containsExactly("sold");
+        }
+    }
+
+    @Test
+    void aRecoveryDoesNotUseThePageOfItsSnapshotAfterAWrite() {
+        ClassicEntity writer = entity("overtaken").persist("one");
+        EventRequests requests = JournalClient.of(system).events();
+        Waiting.join(requests.snapshot(Criteria.through("overtaken", Long.MAX_VALUE)));
+
+        writer.persist("two");
+
+        assertThat(Waiting.join(requests.highest("overtaken", 0))).isEqualTo(2);
+    }
+
+    @Test
+    void theReadinessCheckHoldsWhileTheJournalAnswers() {
+        assertThat(Waiting.join(new JournalReadiness(system.classicSystem()).get()))
+                .isTrue();
     }
 
     @Test
@@ -130,6 +165,17 @@ final class JournalPluginTest {
         events.forEach(event -> writer.expect(Stored.class));
 
         assertThat(entity("batch").recovered().events()).isEqualTo(events);
+    }
+
+    @Test
+    void aReplayIsWholeWhenItsEventsGrowAndShrink() {
+        List<Object> events = IntStream.range(0, 4000)
+                .<Object>mapToObj(number -> number + "x".repeat(number / 1000 == 1 && number % 10 == 0 ? 30_000 : 1))
+                .toList();
+        ClassicEntity writer = entity("uneven").act(actor -> events.forEach(event -> actor.write(List.of(event))));
+        events.forEach(event -> writer.expect(Stored.class));
+
+        assertThat(entity("uneven").recovered().events()).isEqualTo(events);
     }
 
     /** An actor sends its next batch as soon as Pekko has begun to confirm the events of the one before. */

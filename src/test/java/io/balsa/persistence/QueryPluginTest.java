@@ -4,12 +4,15 @@ import static io.balsa.persistence.Applications.all;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scala.Option;
 
 /** The queries of events, for which Pekko has no TCK. */
 @Tag("long")
@@ -198,9 +202,65 @@ final class QueryPluginTest {
     }
 
     @Test
+    void aQueryContinuesAfterEachPartOfASplitEvent() {
+        entity("Split|1").persist(tagged(1L, "split"), tagged(2L, "split"), tagged("whole", "split"));
+        List<EventEnvelope> parts = all(queries.currentEventsByTag("split", Offset.noOffset()), system);
+        List<Object> events = List.of("1a", "1b", "2a", "2b", "whole");
+        assertThat(parts).extracting(EventEnvelope::event).isEqualTo(events);
+
+        for (int part = 0; part < parts.size(); part++) {
+            Offset offset = parts.get(part).offset();
+            assertThat(eventsOf(queries.currentEventsByTag("split", offset)))
+                    .isEqualTo(events.subList(part + 1, events.size()))
+                    .isEqualTo(all(
+                            queries.currentEventsBySlices("Split", 0, 1023, offset)
+                                    .map(one -> one.event()),
+                            system));
+        }
+    }
+
+    @Test
+    void aSectionThatIsGivenInCodeCounts() {
+        entity("in-code").persist(7L);
+        Config section = ConfigFactory.parseString("""
+                own { class = io.balsa.persistence.QueryPlugin, shares-data = on, write-plugin = in-code }
+                plain = ${own} { event-adapter-bindings {} }
+                """).resolve();
+        PersistenceQuery all = PersistenceQuery.get(system);
+
+        BalsaReadJournal plain = all.getReadJournalFor(BalsaReadJournal.class, "plain", section);
+
+        assertThat(eventsOf(plain.currentEventsByPersistenceId("in-code", 0, 9)))
+                .containsExactly(7L);
+        assertThatThrownBy(() -> all.getReadJournalFor(BalsaReadJournal.class, "own", section))
+                .hasStackTraceContaining("copy its event-adapters");
+    }
+
+    @Test
+    void idsArePagedInTheirOrder() {
+        List<String> ids =
+                IntStream.range(100, 170).mapToObj(n -> "~paged-" + n).toList();
+        ids.reversed().forEach(id -> entity(id).persist("event"));
+
+        assertThat(all(queries.currentPersistenceIds(Optional.of(ids.get(4)), 60), system))
+                .isEqualTo(ids.subList(5, 65));
+        BalsaScalaReadJournal scala = PersistenceQuery.get(system).readJournalFor(BalsaReadJournal.IDENTIFIER);
+        assertThat(all(
+                        scala.currentPersistenceIds(Option.empty(), Long.MAX_VALUE)
+                                .asJava(),
+                        system))
+                .isSorted()
+                .containsSequence(ids);
+    }
+
+    @Test
     void anOffsetOfAnotherJournalIsRefused() {
+        entity("first").persist("event");
         for (Offset foreign : List.of(
-                Offset.sequence(1_000_000_000), Offset.sequence(Long.MAX_VALUE), Offset.timestamp(Instant.EPOCH))) {
+                Offset.sequence(1),
+                Offset.sequence(1L << 52),
+                Offset.sequence(Long.MAX_VALUE),
+                Offset.timestamp(Instant.EPOCH))) {
             assertThatThrownBy(() -> eventsOf(queries.eventsByTag("red", foreign)))
                     .rootCause()
                     .isInstanceOf(IllegalArgumentException.class)

@@ -28,7 +28,7 @@ final class ExamplePagesTest {
         "pekko.md, ../it/pekko/PekkoPageIT, actors",
         "pekko.md, ../it/pekko/PekkoPageIT, streams",
         "persistence.md, CartTest, projection",
-        "persistence.md, ../persistence/JournalImportTest, import",
+        "persistence.md, ../persistence/JdbcImportTest, import",
         "events.md, DeadJobTable, copy",
         "testing.md, AuctionTest, dates",
         "testing.md, BankUpgradeTest, upgrade",

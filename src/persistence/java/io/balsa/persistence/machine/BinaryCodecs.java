@@ -2,8 +2,6 @@ package io.balsa.persistence.machine;
 
 import io.balsa.typed.Codec;
 import io.balsa.typed.Codecs;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +11,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +32,12 @@ final class BinaryCodecs implements Codecs {
     /** The first byte of each value. No JSON begins with it. */
     private static final int FORMAT = 1;
 
-    /** The limit of {@link DataOutputStream#writeUTF}, in bytes. */
-    private static final int LONGEST_TEXT = 65_535;
-
-    private static final Part LONG = part(Long.class, DataOutputStream::writeLong, DataInputStream::readLong);
-    private static final Part INT = part(Integer.class, DataOutputStream::writeInt, DataInputStream::readInt);
-    private static final Part FLAG = part(Boolean.class, DataOutputStream::writeBoolean, DataInputStream::readBoolean);
+    private static final Part LONG =
+            part(Long.class, (out, number) -> out.room(Long.BYTES).putLong(number), ByteBuffer::getLong);
+    private static final Part INT =
+            part(Integer.class, (out, number) -> out.room(Integer.BYTES).putInt(number), ByteBuffer::getInt);
+    private static final Part FLAG =
+            part(Boolean.class, (out, flag) -> writeByte(out, flag ? 1 : 0), in -> in.get() != 0);
     private static final Map<Type, Part> PLAIN = Map.of(
             long.class, LONG,
             Long.class, LONG,
@@ -45,17 +45,17 @@ final class BinaryCodecs implements Codecs {
             Integer.class, INT,
             boolean.class, FLAG,
             Boolean.class, FLAG,
-            String.class, part(String.class, (out, text) -> out.writeUTF(fitting(text)), in -> fitting(in.readUTF())),
-            byte[].class, part(byte[].class, BinaryCodecs::writeBytes, BinaryCodecs::readBytes));
+            String.class, part(String.class, Components::writeText, Components::readText),
+            byte[].class, part(byte[].class, Components::writeBytes, Components::readBytes));
 
     private final Map<Type, Part> known = new ConcurrentHashMap<>();
 
     private interface Writer<T> {
-        void write(DataOutputStream out, T value) throws IOException;
+        void write(Components out, T value) throws IOException;
     }
 
     private interface Reader {
-        Object read(DataInputStream in) throws IOException;
+        Object read(ByteBuffer in) throws IOException;
     }
 
     /** A value or one of its components. */
@@ -65,20 +65,28 @@ final class BinaryCodecs implements Codecs {
     private record Whole<T>(Part part, ClassTag<T> type) implements Codec<T> {
         @Override
         public void write(T value, OutputStream out) throws IOException {
-            out.write(FORMAT);
-            part.writer().write(new DataOutputStream(out), value);
+            Components components = new Components();
+            writeByte(components, FORMAT);
+            part.writer().write(components, value);
+            components.copyTo(out);
         }
 
         @Override
         public T read(InputStream in) throws IOException {
-            if (in.read() != FORMAT) {
-                throw new IOException("only the plug-ins send this request; use ListIds or ShowEvents");
+            ByteBuffer bytes = ByteBuffer.wrap(in.readAllBytes());
+            if (!bytes.hasRemaining() || bytes.get() != FORMAT) {
+                throw new IOException(
+                        "only the plug-ins send this request; use ListIds, ShowEvents, ShowSnapshots or Erase");
             }
-            Object value = part.reader().read(new DataInputStream(in));
-            if (in.read() >= 0) {
-                throw new IOException("bytes are left after the value");
+            try {
+                Object value = part.reader().read(bytes);
+                if (bytes.hasRemaining()) {
+                    throw new IOException("bytes are left after the value");
+                }
+                return type.unapply(value).get();
+            } catch (BufferUnderflowException e) {
+                throw new IOException("the value ends too early", e);
             }
-            return type.unapply(value).get();
         }
     }
 
@@ -103,61 +111,28 @@ final class BinaryCodecs implements Codecs {
             return optionalOf(partOf(generic.getActualTypeArguments()[0]));
         } else if (type instanceof Class<?> plain && plain.isEnum()) {
             List<?> constants = List.of(plain.getEnumConstants());
-            return new Part((out, value) -> out.write(constants.indexOf(value)), in -> constants.get(in.read()));
+            return new Part((out, value) -> writeByte(out, constants.indexOf(value)), in -> constants.get(in.get()));
         } else if (type instanceof Class<?> plain && plain.isRecord()) {
             return recordOf(plain);
         }
         throw new IllegalArgumentException("the journal has no format for " + type.getTypeName());
     }
 
-    /** Also checks a text that was read, because it may grow when a handler stores it: a zero then takes two bytes. */
-    static String fitting(String text) {
-        if (text.length() > LONGEST_TEXT / 3
-                && text.chars().map(BinaryCodecs::bytesOf).sum() > LONGEST_TEXT) {
-            throw new IllegalArgumentException("a persistence id, tag or manifest may have up to 65,535 bytes; shorten"
-                    + " the one that begins with " + text.substring(0, 40));
-        }
-        return text;
-    }
-
-    private static int bytesOf(int character) {
-        return 1 + (character == 0 || character >= 0x80 ? 1 : 0) + (character >= 0x800 ? 1 : 0);
-    }
-
-    private static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
-    }
-
-    /** Allocates only what the stream has, whatever length it claims. */
-    private static byte[] readBytes(DataInputStream in) throws IOException {
-        int length = readCount(in);
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
-            throw new IOException("the value ends too early");
-        }
-        return bytes;
-    }
-
-    private static int readCount(DataInputStream in) throws IOException {
-        int count = in.readInt();
-        if (count < 0) {
-            throw new IOException("a length is negative");
-        }
-        return count;
+    private static void writeByte(Components out, int value) {
+        out.room(1).put((byte) value);
     }
 
     private static Part listOf(Part element) {
         Writer<Object> writer = (out, value) -> {
             List<?> list = (List<?>) value;
-            out.writeInt(list.size());
+            INT.writer().write(out, list.size());
             for (Object one : list) {
                 element.writer().write(out, one);
             }
         };
         return new Part(writer, in -> {
             List<Object> list = new ArrayList<>();
-            for (int left = readCount(in); left > 0; left--) {
+            for (int left = Components.readCount(in); left > 0; left--) {
                 list.add(element.reader().read(in));
             }
             return List.copyOf(list);
@@ -167,13 +142,13 @@ final class BinaryCodecs implements Codecs {
     private static Part optionalOf(Part element) {
         Writer<Object> writer = (out, value) -> {
             Optional<?> optional = (Optional<?>) value;
-            out.writeBoolean(optional.isPresent());
+            writeByte(out, optional.isPresent() ? 1 : 0);
             if (optional.isPresent()) {
                 element.writer().write(out, optional.get());
             }
         };
         return new Part(
-                writer, in -> in.readBoolean() ? Optional.of(element.reader().read(in)) : Optional.empty());
+                writer, in -> in.get() != 0 ? Optional.of(element.reader().read(in)) : Optional.empty());
     }
 
     private static Part recordOf(Class<?> type) {
@@ -183,6 +158,8 @@ final class BinaryCodecs implements Codecs {
         List<Method> accessors =
                 Stream.of(components).map(RecordComponent::getAccessor).toList();
         Constructor<?> constructor = canonicalConstructor(type);
+        constructor.setAccessible(true); // spares each call the check of its caller
+        accessors.forEach(accessor -> accessor.setAccessible(true));
         Writer<Object> writer = (out, value) -> {
             for (int at = 0; at < parts.size(); at++) {
                 Method accessor = accessors.get(at);

@@ -1,53 +1,37 @@
 package io.balsa.persistence.machine;
 
-import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Deleted;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.Ids;
-import io.balsa.persistence.machine.HistoryRequests.Index;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.ReadIds;
 import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
+import io.balsa.persistence.machine.HistoryRequests.Rows;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
+import io.balsa.persistence.machine.HistoryRequests.Write;
 import io.balsa.persistence.machine.HistoryRequests.Written;
-import io.balsa.persistence.machine.OffsetIndex.Member;
-import io.balsa.persistence.machine.Tables.Position;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
 import io.balsa.typed.Table;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The entries of all entities in the order of their commit, with indexes. Entries are stored under their offset, so
- * that the engine appends the large values, and only the small rows of the indexes arrive out of order.
- */
+/** The entries of all entities, in the order of their commits. */
 final class EntityLog {
-    /** The most rows that a page examines, and the most events that a command deletes. */
-    private static final int MOST_ROWS = 1000;
-
-    /** The bytes of a page, or of a step of a deletion, unless a single entry is larger. */
-    private static final int MOST_BYTES = 256 * 1024;
-
-    private static final String NEWEST = "newest";
-
-    private final Table<Long, Entry> entries;
     private final Table<String, Head> heads;
-    private final Table<String, Long> counters;
-
-    /** From a persistence id and a sequence number to the offset. */
-    private final Table<Position, Long> byId;
-
-    private final OffsetIndex byTag;
-    private final OffsetIndex byType;
 
     /** From the offset of each entity's first entry to its persistence id. */
     private final Table<Long, String> ids;
+
+    private final Offsets offsets;
+    private final Layout layout;
 
     /**
      * What stays of an entity for ever.
@@ -56,69 +40,92 @@ final class EntityLog {
      */
     record Head(long highest, long deleted) {}
 
-    /** A row of an index, at the position by which its query counts. */
-    private record Candidate<T>(long position, Optional<T> item, int size) {}
+    /** A row of an index, with its entry if that is in the query's slices. */
+    private record Candidate(long offset, Optional<Stored> stored) {}
 
-    private record Selection<T>(List<T> items, long reached) {}
-
-    EntityLog(String name, Tables tables) {
-        entries = tables.declare(name, Long.class, Entry.class);
-        heads = tables.declare(name + ".head", String.class, Head.class);
-        counters = tables.declare(name + ".counter", String.class, Long.class);
-        byId = tables.declare(name + ".id", Position.class, Long.class);
-        byTag = new OffsetIndex(name + ".tag", tables);
-        byType = new OffsetIndex(name + ".type", tables);
-        ids = tables.declare(name + ".first", Long.class, String.class);
+    EntityLog(String name, Tables tables, Offsets offsets, Layout layout) {
+        this.heads = tables.declare(name + ".head", String.class, Head.class);
+        this.ids = tables.declare(name + ".first", Long.class, String.class);
+        this.offsets = offsets;
+        this.layout = layout;
     }
 
-    Written append(Store store, Append append) {
-        Entry first = append.events().get(0);
-        Head head = head(store, first.persistenceId());
-        boolean allowsGap =
-                append.generation() == store.generation() || append.generation() == HistoryRequests.ANY_GENERATION;
-        boolean follows = allowsGap ? first.sequenceNr() > head.highest() : first.sequenceNr() - 1 == head.highest();
-        if (follows) {
-            add(store, head, append.events());
+    List<Written> append(Store store, long generation, List<Write> writes) {
+        boolean allowsGap = generation == store.generation() || generation == HistoryRequests.ANY_GENERATION;
+        Map<String, Head> before = new LinkedHashMap<>();
+        List<Entry> accepted = new ArrayList<>();
+        List<Written> replies = new ArrayList<>();
+        for (Write write : writes) {
+            Head head = head(store, write.persistenceId());
+            boolean follows = allowsGap ? head.highest() <= write.after() : head.highest() == write.after();
+            if (follows) {
+                before.put(write.persistenceId(), head);
+                accepted.addAll(write.events());
+            }
+            replies.add(new Written(follows, head.highest()));
         }
-        return new Written(follows, head.highest());
+        add(store, before, numbered(store, accepted));
+        return replies;
     }
 
     /** A deletion keeps the tags of the state, so that queries by tag report it. */
     Written replace(Store store, Entry state) {
-        Head head = head(store, state.persistenceId());
+        String id = state.persistenceId();
+        long highest = head(store, id).highest();
         boolean isAny = state.sequenceNr() == HistoryRequests.ANY_REVISION
                 && state.value().isEmpty();
-        if (!isAny && state.sequenceNr() != head.highest() + 1) {
-            return new Written(false, head.highest());
+        if (!isAny && state.sequenceNr() != highest + 1) {
+            return new Written(false, highest);
         }
-        Optional<Stored> old = byId.get(store, new Position(state.persistenceId(), head.highest()))
-                .map(offset -> at(store, offset));
-        if (!isAny || old.flatMap(stored -> stored.entry().value()).isPresent()) {
-            old.ifPresent(stored -> remove(store, stored));
-            List<String> tags = state.value().isEmpty() && old.isPresent()
-                    ? old.get().entry().tags()
+        List<Stored> old = layout.ofEntity(store, id, highest - 1, highest).toList();
+        if (!isAny || old.stream().anyMatch(stored -> stored.entry().value().isPresent())) {
+            layout.remove(store, old);
+            List<String> tags = state.value().isEmpty() && !old.isEmpty()
+                    ? old.getFirst().entry().tags()
                     : state.tags();
-            add(store, new Head(head.highest(), head.highest()), List.of(state.with(head.highest() + 1, tags)));
+            List<Stored> next = numbered(store, List.of(state.with(highest + 1, tags)));
+            add(store, Map.of(id, new Head(highest, highest)), next);
         }
-        return new Written(true, head.highest());
+        return new Written(true, highest);
     }
 
-    private void add(Store store, Head head, List<Entry> added) {
-        long offset = newest(store);
-        Entry last = added.get(added.size() - 1);
-        if (head.highest() == 0) {
-            ids.put(store, offset + 1, last.persistenceId());
+    /** Gives entries the next offsets. */
+    List<Stored> numbered(Store store, List<Entry> entries) {
+        long offset = entries.isEmpty() ? 0 : offsets.reserve(store, entries.getFirst(), entries.size());
+        List<Stored> numbered = new ArrayList<>();
+        for (Entry entry : entries) {
+            numbered.add(new Stored(++offset, entry));
         }
-        for (Entry entry : added) {
-            entries.put(store, ++offset, entry);
-            byId.put(store, new Position(entry.persistenceId(), entry.sequenceNr()), offset);
-            byType.add(store, entry.entityType(), offset, entry.slice());
-            for (String tag : entry.tags()) {
-                byTag.add(store, tag, offset, entry.slice());
+        return numbered;
+    }
+
+    /** Stores entries, of which those of one entity are together, after the heads that their entities have. */
+    void add(Store store, Map<String, Head> before, List<Stored> added) {
+        layout.add(store, added);
+        int first = 0;
+        for (int next = 1; next <= added.size(); next++) {
+            String id = added.get(first).entry().persistenceId();
+            if (next == added.size() || !added.get(next).entry().persistenceId().equals(id)) {
+                Head head = before.get(id);
+                long highest = added.get(next - 1).entry().sequenceNr();
+                advance(store, head, added.get(first), new Head(highest, head.deleted()));
+                first = next;
             }
         }
-        heads.put(store, last.persistenceId(), new Head(last.sequenceNr(), head.deleted()));
-        counters.put(store, NEWEST, offset);
+    }
+
+    /** Takes the number of an entry that is deleted already, and hides all entries before it. */
+    void skip(Store store, Stored deleted) {
+        Entry entry = deleted.entry();
+        advance(store, head(store, entry.persistenceId()), deleted, new Head(entry.sequenceNr(), entry.sequenceNr()));
+    }
+
+    private void advance(Store store, Head before, Stored first, Head after) {
+        String id = first.entry().persistenceId();
+        if (before.highest() == 0) {
+            ids.put(store, first.offset(), id);
+        }
+        heads.put(store, id, after);
     }
 
     Deleted delete(Store store, DeleteEvents delete) {
@@ -127,18 +134,16 @@ final class EntityLog {
         if (through <= head.deleted()) {
             return new Deleted(true, through);
         }
-        Selection<Stored> step = select(ofEntity(store, delete.persistenceId(), head.deleted(), through), through);
-        step.items().forEach(stored -> remove(store, stored));
-        heads.put(store, delete.persistenceId(), new Head(head.highest(), step.reached()));
-        return new Deleted(step.reached() == through, through);
+        long reached = removeFirst(store, delete.persistenceId(), head.deleted(), through);
+        heads.put(store, delete.persistenceId(), new Head(head.highest(), reached));
+        return new Deleted(reached == through, through);
     }
 
-    private void remove(Store store, Stored stored) {
-        Entry entry = stored.entry();
-        entries.delete(store, stored.offset());
-        byId.delete(store, new Position(entry.persistenceId(), entry.sequenceNr()));
-        byType.remove(store, entry.entityType(), stored.offset());
-        entry.tags().forEach(tag -> byTag.remove(store, tag, stored.offset()));
+    /** Removes the first entries in a range of sequence numbers, and returns the number that it has reached. */
+    long removeFirst(Store store, String persistenceId, long after, long through) {
+        FirstRows<Stored> step = select(layout.ofEntity(store, persistenceId, after, through));
+        layout.remove(store, step.rows());
+        return step.reached(EntityLog::numberOf, through);
     }
 
     Head head(StoreView view, String persistenceId) {
@@ -153,94 +158,92 @@ final class EntityLog {
                 .rows();
     }
 
-    /** Offsets continue above the generation, so that none of a lost history is used again. */
-    private long newest(StoreView view) {
-        return Math.max(counters.get(view, NEWEST).orElse(0L), view.generation());
+    Offsets offsets() {
+        return offsets;
     }
 
     Entries read(StoreView view, ReadEntity read) {
         Head head = head(view, read.persistenceId());
         long after = Math.max(read.after(), head.deleted());
         long through = Math.min(read.through(), head.highest());
-        Selection<Stored> page =
-                select(ofEntity(view, read.persistenceId(), after, through), Math.max(read.after(), through));
-        return new Entries(page.items(), page.reached(), head.highest());
+        FirstRows<Stored> page =
+                select(after < through ? layout.ofEntity(view, read.persistenceId(), after, through) : Stream.empty());
+        long reached = page.reached(EntityLog::numberOf, Math.max(read.after(), through));
+        return new Entries(page.rows(), reached, head.highest());
     }
 
-    boolean hasNews(StoreView view, ReadEntity read) {
-        return head(view, read.persistenceId()).highest() > read.after();
+    Rows read(StoreView view, ReadEvents read) {
+        Head head = head(view, read.persistenceId());
+        long after = Math.max(read.after(), head.deleted());
+        long through = Math.min(read.through(), head.highest());
+        Stream<byte[]> rows =
+                after < through ? layout.rowsOf(view, read.persistenceId(), after, through) : Stream.empty();
+        FirstRows<byte[]> page = FirstRows.of(rows.iterator(), row -> row.length);
+        long reached = page.reached(row -> numberOf(EventRow.of(row).stored()), Math.max(read.after(), through));
+        return new Rows(page.rows(), reached, head.highest(), view.generation());
     }
 
-    private Stream<Candidate<Stored>> ofEntity(StoreView view, String persistenceId, long after, long through) {
-        return byId.scan(view)
-                .above(new Position(persistenceId, after))
-                .through(new Position(persistenceId, through))
-                .rows()
-                .map(row -> candidate(view, row.key().number(), row.value()));
+    boolean hasNews(StoreView view, String persistenceId, long after) {
+        return head(view, persistenceId).highest() > after;
     }
 
     Entries read(StoreView view, ReadIndex read) {
-        long newest = newest(view);
-        Function<Member, Candidate<Stored>> inSlices =
-                row -> read.minSlice() <= row.slice() && row.slice() <= read.maxSlice()
-                        ? candidate(view, row.offset(), row.offset())
-                        : new Candidate<>(row.offset(), Optional.empty(), 0);
-        Selection<Stored> page =
-                select(rowsOf(view, read).map(inSlices), Math.max(read.after(), Math.min(read.through(), newest)));
-        return new Entries(page.items(), page.reached(), newest);
+        Optional<Long> beforeGap = offsets.beforeGapWith(view, read.after());
+        if (beforeGap.isPresent()) {
+            return new Entries(List.of(), read.after(), beforeGap.get());
+        }
+        FirstRows<Candidate> page = FirstRows.of(
+                candidates(layout.indexed(view, read).iterator(), read),
+                row -> row.stored().map(stored -> stored.entry().size()).orElse(0));
+        List<Stored> items =
+                page.rows().stream().flatMap(row -> row.stored().stream()).toList();
+        long newest = offsets.newest(view);
+        long end = Math.max(read.after(), Math.min(read.through(), newest));
+        return new Entries(items, page.reached(Candidate::offset, end), newest);
+    }
+
+    /** Reads each entry on demand. A stream would read those of a whole row of the index at once. */
+    private static Iterator<Candidate> candidates(Iterator<Layout.Indexed> index, ReadIndex read) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return index.hasNext();
+            }
+
+            @Override
+            public Candidate next() {
+                Layout.Indexed next = index.next();
+                boolean isWanted = read.minSlice() <= next.slice() && next.slice() <= read.maxSlice();
+                return new Candidate(
+                        next.offset(), isWanted ? Optional.of(next.entry().get()) : Optional.empty());
+            }
+        };
     }
 
     /** Ignores the slices, so that it reads a row or two. The answer may then be an empty page that reaches further. */
     boolean hasNews(StoreView view, ReadIndex read) {
-        return rowsOf(view, read).findFirst().isPresent();
-    }
-
-    private Stream<Member> rowsOf(StoreView view, ReadIndex read) {
-        return (read.index() == Index.TAG ? byTag : byType).between(view, read.name(), read.after(), read.through());
+        return layout.indexed(view, read).findFirst().isPresent();
     }
 
     Ids read(StoreView view, ReadIds read) {
-        long newest = newest(view);
-        Stream<Candidate<String>> candidates = ids.scan(view)
-                .above(read.after())
-                .through(read.through())
-                .rows()
-                .map(row -> new Candidate<>(
-                        row.key(), Optional.of(row.value()), row.value().length()));
-        Selection<String> page = select(candidates, Math.max(read.after(), Math.min(read.through(), newest)));
-        return new Ids(page.items(), page.reached(), newest);
+        Stream<Table.Row<Long, String>> rows =
+                ids.scan(view).above(read.after()).through(read.through()).rows();
+        FirstRows<Table.Row<Long, String>> page =
+                FirstRows.of(rows.iterator(), row -> row.value().length());
+        long newest = offsets.newest(view);
+        long end = Math.max(read.after(), Math.min(read.through(), newest));
+        return new Ids(page.rows().stream().map(Table.Row::value).toList(), page.reached(Table.Row::key, end), newest);
     }
 
     boolean hasNews(StoreView view, ReadIds read) {
         return ids.scan(view).above(read.after()).keys().findFirst().isPresent();
     }
 
-    private Candidate<Stored> candidate(StoreView view, long position, long offset) {
-        Stored stored = at(view, offset);
-        return new Candidate<>(position, Optional.of(stored), stored.entry().size());
+    private static FirstRows<Stored> select(Stream<Stored> entries) {
+        return FirstRows.of(entries.iterator(), stored -> stored.entry().size());
     }
 
-    private Stored at(StoreView view, long offset) {
-        Entry entry = entries.get(view, offset)
-                .orElseThrow(() -> new IllegalStateException("an index of " + entries + " has the missing " + offset));
-        return new Stored(offset, entry);
-    }
-
-    /** Takes the first candidates within the limits, and at least one. If it takes all, it has reached the end. */
-    private static <T> Selection<T> select(Stream<Candidate<T>> candidates, long end) {
-        List<T> items = new ArrayList<>();
-        long reached = 0;
-        long bytes = 0;
-        Iterator<Candidate<T>> rest = candidates.iterator();
-        for (int rows = 1; rest.hasNext(); rows++) {
-            Candidate<T> next = rest.next();
-            bytes += next.size();
-            if (rows > MOST_ROWS || (bytes > MOST_BYTES && !items.isEmpty())) {
-                return new Selection<>(items, reached);
-            }
-            next.item().ifPresent(items::add);
-            reached = next.position();
-        }
-        return new Selection<>(items, end);
+    private static long numberOf(Stored stored) {
+        return stored.entry().sequenceNr();
     }
 }

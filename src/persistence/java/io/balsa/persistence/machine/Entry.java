@@ -35,6 +35,11 @@ public record Entry(
         }
     }
 
+    /** Returns the entry of a deleted state or event. */
+    public static Entry deletion(String persistenceId, long number, long timestamp) {
+        return new Entry(persistenceId, number, timestamp, "", "", List.of(), Optional.empty(), Optional.empty());
+    }
+
     /** Returns the part of the persistence id before its first bar, as Pekko does; empty if there is no bar. */
     public String entityType() {
         return persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|')));
@@ -42,7 +47,15 @@ public record Entry(
 
     /** Returns the slice of the persistence id, as Pekko computes it. */
     public int slice() {
+        return sliceOf(persistenceId);
+    }
+
+    static int sliceOf(String persistenceId) {
         return Math.abs(persistenceId.hashCode() % SLICES);
+    }
+
+    Tables.Position position() {
+        return new Tables.Position(persistenceId, sequenceNr);
     }
 
     /** Estimates the encoded size in bytes. The true size is less than four times as much. */
@@ -62,14 +75,15 @@ public record Entry(
      * @throws IllegalArgumentException when its id, a tag or a manifest is too long to be stored
      */
     public Entry withFittingTexts() {
-        List.of(persistenceId, manifest).forEach(BinaryCodecs::fitting);
-        tags.forEach(BinaryCodecs::fitting);
-        value.map(Payload::manifest).ifPresent(BinaryCodecs::fitting);
-        metadata.map(Payload::manifest).ifPresent(BinaryCodecs::fitting);
+        List.of(persistenceId, manifest).forEach(Components::fitting);
+        tags.forEach(Components::fitting);
+        value.map(Payload::manifest).ifPresent(Components::fitting);
+        metadata.map(Payload::manifest).ifPresent(Components::fitting);
         return this;
     }
 
-    Entry with(long number, List<String> newTags) {
+    /** Returns this entry with another number and other tags. */
+    public Entry with(long number, List<String> newTags) {
         return new Entry(persistenceId, number, timestamp, writer, manifest, newTags, value, metadata);
     }
 }

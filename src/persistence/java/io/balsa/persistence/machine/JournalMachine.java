@@ -1,34 +1,34 @@
 package io.balsa.persistence.machine;
 
 import io.balsa.InternalApi;
-import io.balsa.persistence.machine.HistoryRequests.Append;
-import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
-import io.balsa.persistence.machine.HistoryRequests.Highest;
-import io.balsa.persistence.machine.HistoryRequests.Kind;
-import io.balsa.persistence.machine.HistoryRequests.PutState;
-import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
-import io.balsa.persistence.machine.HistoryRequests.ReadHighest;
-import io.balsa.persistence.machine.HistoryRequests.ReadIds;
-import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
-import io.balsa.persistence.machine.Inspection.ListIds;
-import io.balsa.persistence.machine.Inspection.ShowEvents;
-import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
-import io.balsa.persistence.machine.SnapshotRequests.AddPart;
-import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
+import io.balsa.client.ConnectionSource;
+import io.balsa.machine.SessionMachine.Origin;
+import io.balsa.machine.VersionedByLevel;
+import io.balsa.persistence.machine.HistoryRequests.AppendAll;
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
+import io.balsa.persistence.machine.Inspection.Erase;
+import io.balsa.persistence.machine.Inspection.Erased;
+import io.balsa.persistence.machine.Inspection.Result;
+import io.balsa.persistence.machine.Inspection.ShowSnapshots;
 import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
-import io.balsa.persistence.machine.SnapshotRequests.ReadPart;
+import io.balsa.persistence.machine.SnapshotRequests.Found;
+import io.balsa.persistence.machine.SnapshotRequests.Recover;
 import io.balsa.persistence.machine.SnapshotRequests.SaveSnapshot;
+import io.balsa.persistence.machine.SnapshotRequests.SnapshotAndEvents;
+import io.balsa.store.Store;
 import io.balsa.store.StoreView;
 import io.balsa.typed.Codecs;
 import io.balsa.typed.DiskHandlers;
-import io.balsa.typed.TypedDiskMachine;
+import io.balsa.typed.Effect;
+import io.balsa.typed.NextDiskVersion;
+import io.balsa.typed.TypedClient;
 import java.util.Optional;
 
 /**
  * The state machine that stores the events, snapshots and durable states of Pekko Persistence. Every node must run it
  * under the name {@value #NAME}, usually through {@code raft.machines.journal}.
  */
-public final class JournalMachine extends TypedDiskMachine {
+public final class JournalMachine extends NextDiskVersion implements VersionedByLevel {
     /** The name under which the plug-ins address this state machine. */
     public static final String NAME = "journal";
 
@@ -36,51 +36,60 @@ public final class JournalMachine extends TypedDiskMachine {
     @InternalApi
     public static final Codecs CODECS = new BinaryCodecs();
 
-    private final EntityLog events = new EntityLog("events", this::table);
-    private final EntityLog states = new EntityLog("states", this::table);
+    private final Offsets offsets = new Offsets(Histories.EVENTS, this::table);
+    private final EntityLog events = new EntityLog(
+            Histories.EVENTS,
+            this::table,
+            offsets,
+            new BothLayouts(
+                    new ByOffset(Histories.EVENTS, this::table),
+                    new ByEntity(Histories.EVENTS, this::table),
+                    offsets::lastOfVersion1));
+    private final EntityLog states = Histories.statesIn(this::table);
     private final SnapshotTables snapshots = new SnapshotTables(this::table);
+    private final Imports imports = new Imports(this::table, events, states, snapshots);
+    private final Erasures erasures = new Erasures(this::table, events, states, snapshots);
+    private final Histories histories = new Histories(events, states, imports::isOpen);
 
     /** Creates the state machine with nothing applied to it. */
-    public JournalMachine() {}
+    public JournalMachine() {
+        super(new FirstJournal());
+    }
+
+    /** Returns a client for the requests of {@link Inspection}. */
+    public static TypedClient client(ConnectionSource cluster) {
+        return TypedClient.of(cluster.connection().machine(NAME), CODECS);
+    }
 
     @Override
-    protected Codecs codecs() {
-        return CODECS;
+    protected void migrate(Store store) {
+        offsets.endVersion1(store);
     }
 
     @Override
     protected DiskHandlers handlers() {
-        return newHandlers()
-                .onCommand(Append.class, events::append)
-                .onCommand(DeleteEvents.class, events::delete)
-                .onCommand(PutState.class, (store, put) -> states.replace(store, put.state()))
-                .onQuery(ReadHighest.class, this::highest)
-                .onQuery(ReadEntity.class, (view, read) -> of(read.kind()).read(view, read))
-                .readyWhen(ReadEntity.class, (view, read) -> of(read.kind()).hasNews(view, read))
-                .onQuery(ReadIndex.class, (view, read) -> of(read.kind()).read(view, read))
-                .readyWhen(ReadIndex.class, (view, read) -> of(read.kind()).hasNews(view, read))
-                .onQuery(ReadIds.class, events::read)
-                .readyWhen(ReadIds.class, events::hasNews)
-                .onCommandWithEffect(AddPart.class, snapshots::add)
-                .onCommandWithEffect(SaveSnapshot.class, snapshots::save)
-                .onCommandWithEffect(AbortUpload.class, snapshots::abort)
-                .onCommandWithEffect(DeleteSnapshots.class, snapshots::delete)
-                .onTimer(SnapshotTables.Discard.class, snapshots::onTimer)
-                .onQuery(FindSnapshot.class, snapshots::find)
-                .onQuery(ReadPart.class, snapshots::read)
-                .onQuery(ListIds.class, (view, list) -> Inspection.list(of(list.of()), view, list))
-                .onQuery(ShowEvents.class, (view, show) -> Inspection.show(of(show.of()), view, show));
+        return imports.addedTo(histories.addedTo(newHandlers()))
+                .onCommand(AppendAll.class, (store, all) -> histories.append(store, all.generation(), all.writes()))
+                .onQuery(ReadEvents.class, (view, read) -> events.read(histories.open(view), read))
+                .readyWhen(ReadEvents.class, (view, read) -> events.hasNews(view, read.persistenceId(), read.after()))
+                .onQuery(Recover.class, this::recover)
+                .onCommandWithEffect(Erase.class, this::erase)
+                .onTimer(Erasures.Remains.class, erasures::onTimer)
+                .onCommandWithEffect(SaveSnapshot.class, erasures::saveUnlessErased)
+                .onQuery(FindSnapshot.class, (view, find) -> erasures.find(view, find.criteria()))
+                .onQuery(ShowSnapshots.class, (view, show) -> Inspection.show(erasures, snapshots, view, show));
     }
 
-    private Highest highest(StoreView view, ReadHighest read) {
-        return new Highest(events.head(view, read.persistenceId()).highest(), view.generation());
+    private Effect<Object, Erased> erase(Store store, Erase erase, Origin origin) {
+        return imports.isOpen(store)
+                ? Effect.reply(new Erased(Result.IMPORT_IS_UNFINISHED))
+                : erasures.erase(store, erase, origin);
     }
 
-    private EntityLog of(Kind kind) {
-        return kind == Kind.EVENTS ? events : states;
-    }
-
-    private EntityLog of(Optional<Kind> kind) {
-        return of(kind.orElse(Kind.EVENTS));
+    private SnapshotAndEvents recover(StoreView view, Recover recover) {
+        Optional<Found> snapshot = erasures.find(histories.open(view), recover.criteria());
+        long after = snapshot.map(found -> found.saved().header().sequenceNr()).orElse(0L);
+        ReadEvents rest = new ReadEvents(recover.criteria().persistenceId(), after, Long.MAX_VALUE);
+        return new SnapshotAndEvents(snapshot, after, events.read(view, rest));
     }
 }

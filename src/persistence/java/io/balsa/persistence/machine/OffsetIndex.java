@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * The offsets and slices of the entries with each name, such as a tag. One row holds those of a block of 256 offsets.
@@ -27,13 +26,17 @@ final class OffsetIndex {
         blocks = tables.declare(name, Position.class, byte[].class);
     }
 
-    /** Adds an entry with the highest offset. An entry that has one name twice is added once. */
+    /** Adds an entry, usually as the last of its row. An entry that has one name twice is added once. */
     void add(Store store, String name, long offset, int slice) {
         Position block = blockOf(name, offset);
         byte[] row = blocks.get(store, block).orElse(new byte[0]);
-        if (row.length == 0 || row[row.length - WIDTH] != (byte) offset) {
+        int at = row.length;
+        while (at > 0 && Byte.compareUnsigned(row[at - WIDTH], (byte) offset) > 0) {
+            at -= WIDTH;
+        }
+        if (at == 0 || row[at - WIDTH] != (byte) offset) {
             ByteBuffer longer = ByteBuffer.allocate(row.length + WIDTH);
-            longer.put(row).put((byte) offset).putShort((short) slice);
+            longer.put(row, 0, at).put((byte) offset).putShort((short) slice).put(row, at, row.length - at);
             blocks.put(store, block, longer.array());
         }
     }
@@ -56,14 +59,12 @@ final class OffsetIndex {
 
     /** Returns the entries in a range of offsets, in their order. */
     Stream<Member> between(StoreView view, String name, long after, long through) {
-        Stream<Member> members = blocks.scan(view)
+        return blocks.scan(view)
                 .from(blockOf(name, after))
                 .through(blockOf(name, through))
                 .rows()
                 .flatMap(OffsetIndex::membersOf)
                 .filter(member -> after < member.offset() && member.offset() <= through);
-        // An iterator over flatMap would run the caller's later stages for a whole row at once.
-        return StreamSupport.stream(members.spliterator(), false);
     }
 
     private static Stream<Member> membersOf(Table.Row<Position, byte[]> row) {

@@ -24,7 +24,16 @@ public final class SnapshotRequests {
             Optional<Payload> metadata) {}
 
     /** Selects snapshots of one entity. All limits are inclusive. */
-    public record Criteria(String persistenceId, long minNumber, long maxNumber, long minTime, long maxTime) {}
+    public record Criteria(String persistenceId, long minNumber, long maxNumber, long minTime, long maxTime) {
+        /** Selects all snapshots up to a sequence number. */
+        public static Criteria through(String persistenceId, long maxNumber) {
+            return new Criteria(persistenceId, Long.MIN_VALUE, maxNumber, Long.MIN_VALUE, Long.MAX_VALUE);
+        }
+
+        Criteria from(long number) {
+            return new Criteria(persistenceId, number, maxNumber, minTime, maxTime);
+        }
+    }
 
     /** Adds a part that is not the last. The reply is the number of the upload; empty if that has expired. */
     public record AddPart(long upload, byte[] bytes) implements Command<Optional<Long>> {}
@@ -43,6 +52,12 @@ public final class SnapshotRequests {
 
     /** Asks for the selected snapshot with the highest sequence number. */
     public record FindSnapshot(Criteria criteria) implements Query<Optional<Found>> {}
+
+    /** Asks for a snapshot as {@link FindSnapshot} does, and for the first events after it. */
+    public record Recover(Criteria criteria) implements Query<SnapshotAndEvents> {}
+
+    /** @param after the sequence number after which the events begin */
+    public record SnapshotAndEvents(Optional<Found> snapshot, long after, HistoryRequests.Rows events) {}
 
     /** A visible snapshot, and where its parts are. */
     public record Saved(Header header, long upload, int parts) {}

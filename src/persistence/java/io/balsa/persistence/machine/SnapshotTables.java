@@ -17,8 +17,8 @@ import io.balsa.store.StoreView;
 import io.balsa.typed.Effect;
 import io.balsa.typed.Table;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The snapshots of entities. Their bytes arrive in parts under the number of an upload, which is the log index of the
@@ -77,14 +77,17 @@ final class SnapshotTables {
     }
 
     Effect<Object, Void> abort(Store store, AbortUpload abort, Origin origin) {
-        Optional<Integer> count = uploads.get(store, abort.upload());
-        Effect<Object, Void> effect = Effect.none();
+        return abortAnd(store, abort.upload(), Effect.none());
+    }
+
+    <R> Effect<Object, R> abortAnd(Store store, long upload, Effect<Object, R> effect) {
+        Optional<Integer> count = uploads.get(store, upload);
         if (count.isEmpty()) {
             return effect;
         }
-        uploads.delete(store, abort.upload());
-        Discard all = new Discard(abort.upload(), 0, count.get());
-        return discard(store, all, PARTS_PER_TIMER, effect.thenCancelTimer(timerOf(all.upload())));
+        uploads.delete(store, upload);
+        Discard all = new Discard(upload, 0, count.get());
+        return discard(store, all, PARTS_PER_TIMER, effect.thenCancelTimer(timerOf(upload)));
     }
 
     /** Stores a part and returns its key; empty if its upload is unknown. */
@@ -98,25 +101,24 @@ final class SnapshotTables {
 
     Effect<Object, Optional<Criteria>> delete(Store store, DeleteSnapshots delete, Origin origin) {
         Criteria all = delete.criteria();
-        List<Saved> first =
-                inNumbers(store, all).values().limit(SNAPSHOTS_PER_COMMAND + 1).toList();
-        Optional<Criteria> rest = first.stream()
+        Optional<Criteria> rest = inNumbers(store, all)
+                .keys()
                 .skip(SNAPSHOTS_PER_COMMAND)
                 .findFirst()
-                .map(next -> new Criteria(
-                        all.persistenceId(),
-                        next.header().sequenceNr(),
-                        all.maxNumber(),
-                        all.minTime(),
-                        all.maxTime()));
-        Effect<Object, Optional<Criteria>> effect = Effect.reply(rest);
-        for (Saved saved : first.subList(0, Math.min(first.size(), SNAPSHOTS_PER_COMMAND))) {
+                .map(next -> all.from(next.number()));
+        return deleteFirst(store, all, Effect.reply(rest));
+    }
+
+    <R> Effect<Object, R> deleteFirst(Store store, Criteria all, Effect<Object, R> effect) {
+        Effect<Object, R> removing = effect;
+        for (Saved saved :
+                inNumbers(store, all).values().limit(SNAPSHOTS_PER_COMMAND).toList()) {
             if (isInTime(saved, all)) {
                 snapshots.delete(store, keyOf(saved.header()));
-                effect = discard(store, saved, effect);
+                removing = discard(store, saved, removing);
             }
         }
-        return effect;
+        return removing;
     }
 
     /** Removes the first part at once, so that the command frees more than its timer takes from a full quota. */
@@ -138,13 +140,21 @@ final class SnapshotTables {
     }
 
     Optional<Found> find(StoreView view, FindSnapshot find) {
-        return inNumbers(view, find.criteria())
-                .descending()
-                .values()
-                .filter(saved -> isInTime(saved, find.criteria()))
+        return newestFirst(view, find.criteria())
                 .findFirst()
                 .map(saved -> new Found(
                         saved, read(view, new ReadPart(saved.upload(), 0)).orElseThrow()));
+    }
+
+    Stream<Saved> newestFirst(StoreView view, Criteria criteria) {
+        return inNumbers(view, criteria).descending().values().filter(saved -> isInTime(saved, criteria));
+    }
+
+    /** Returns the sequence number of an entity's newest snapshot. */
+    Optional<Long> highest(StoreView view, String persistenceId) {
+        return newestFirst(view, Criteria.through(persistenceId, Long.MAX_VALUE))
+                .findFirst()
+                .map(saved -> saved.header().sequenceNr());
     }
 
     Optional<byte[]> read(StoreView view, ReadPart part) {

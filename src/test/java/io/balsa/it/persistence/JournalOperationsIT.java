@@ -24,6 +24,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class JournalOperationsIT {
     private static final String NODE = "node-1";
     private static final String MACHINE = "machines.journal = \"io.balsa.persistence.machine.JournalMachine\"";
-    private static final String ONLY_PLUGINS = "only the plug-ins send this request; use ListIds or ShowEvents";
+    private static final String ONLY_PLUGINS = "only the plug-ins send this request; use ListIds, ShowEvents";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -75,6 +76,10 @@ final class JournalOperationsIT {
             restore();
             ActorSystem<Void> restarted = applications.start(0, ConfigFactory.parseString("raft.cluster-id = second"));
             checkRestored(restarted, saved, inBackup, all);
+            assertThat(post("commands/Erase", "{\"id\": \"account|bob\"}").body())
+                    .contains("ERASED");
+            assertThat(join(new LocalAccount(restarted, "bob", Snapshots.NONE).read()))
+                    .isEqualTo(new Summary(2, 0, 0, 0));
         }
     }
 
@@ -105,8 +110,12 @@ final class JournalOperationsIT {
         assertThat(query("ShowEvents", "{\"id\": \"profile|ann\", \"of\": \"STATES\"}")
                         .findValuesAsText("data"))
                 .containsExactly("likes tea");
+        assertThat(query("ShowSnapshots", "{\"id\": \"account|ann\"}").findValuesAsText("sequenceNr"))
+                .containsExactly("5");
+        assertThat(verb("send", "--machine", "journal", "Erase", "{\"id\": \"account|anne\"}"))
+                .contains("NOT_FOUND");
         assertThat(verb("log", "show"))
-                .containsPattern("journal Append \\(\\d+ bytes\\)")
+                .containsPattern("journal AppendAll \\(\\d+ bytes\\)")
                 .containsPattern("journal SaveSnapshot \\(100\\d{3} bytes\\)");
         assertThat(verb("verify")).containsPattern("journal +same");
     }
@@ -127,17 +136,14 @@ final class JournalOperationsIT {
         Path copy = copyOfFolder();
         List<Row> live = new CopyOnWriteArrayList<>();
         CompletionStage<Done> following = Row.liveAfter(0, application).runForeach(live::add, application);
+        AtomicLong ofAnn = new AtomicLong();
+        CompletionStage<Done> byId = followAnn(application, ofAnn);
         join(ann.write("lost", 2));
-        Waiting.await("the live query has the events that will be lost", () -> live.size() == 10);
+        Waiting.await("the live query has the events that will be lost", () -> live.size() == 10 && ofAnn.get() == 9);
 
         recoverFrom(copy);
 
-        assertThat(ann.write("after a gap", 1))
-                .failsWithin(Waiting.LIMIT)
-                .withThrowableThat()
-                .havingRootCause()
-                .withMessageContaining("event 10 of account|ann was not stored")
-                .withMessageContaining("has lost events");
+        checkThatAGapFails(ann);
         LocalAccount restarted = new LocalAccount(application, "ann", Snapshots.SMALL);
         assertThat(join(restarted.read())).isEqualTo(new Summary(7, saved.digest(), 2, 0));
         join(restarted.write("recovered", 1));
@@ -145,11 +151,27 @@ final class JournalOperationsIT {
                 "the live query goes on",
                 () -> live.size() > 10 || following.toCompletableFuture().isDone());
         assertThat(following).isNotDone();
+        assertThat(byId).failsWithin(Waiting.LIMIT).withThrowableThat().withMessageContaining("read the entity again");
         assertThat(live.subList(8, live.size()))
                 .map(row -> row.event().write() + " " + row.sequenceNr())
                 .containsExactly("lost 8", "lost 9", "recovered 8");
         assertThat(live.stream().map(Row::offset).toList()).isSorted().doesNotHaveDuplicates();
         return List.copyOf(live);
+    }
+
+    private static void checkThatAGapFails(LocalAccount ann) {
+        assertThat(ann.write("after a gap", 1))
+                .failsWithin(Waiting.LIMIT)
+                .withThrowableThat()
+                .havingRootCause()
+                .withMessageContaining("event 10 of account|ann was not stored")
+                .withMessageContaining("has lost events");
+    }
+
+    private static CompletionStage<Done> followAnn(ActorSystem<?> application, AtomicLong last) {
+        return Row.journal(application)
+                .eventsByPersistenceId("account|ann", 0, Long.MAX_VALUE)
+                .runForeach(event -> last.set(event.sequenceNr()), application);
     }
 
     private Path copyOfFolder() throws Exception {

@@ -6,18 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Append;
+import io.balsa.persistence.machine.HistoryRequests.AppendAll;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Deleted;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.Index;
-import io.balsa.persistence.machine.HistoryRequests.Kind;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.ReadHighest;
 import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
+import io.balsa.persistence.machine.HistoryRequests.Write;
 import io.balsa.persistence.machine.HistoryRequests.Written;
+import io.balsa.persistence.machine.Inspection.Kind;
 import io.balsa.persistence.machine.Inspection.ListIds;
 import io.balsa.persistence.machine.Inspection.ShowEvents;
+import io.balsa.persistence.machine.Inspection.ShowSnapshots;
+import io.balsa.persistence.machine.Inspection.SnapshotList;
 import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
@@ -58,7 +63,7 @@ final class JournalMachineTest {
                 new Header("ann", number, number, 20, "", Optional.empty()), new AddPart(upload, new byte[100]));
     }
 
-    private static ReadIndex red(long after) {
+    static ReadIndex red(long after) {
         return new ReadIndex(Kind.EVENTS, Index.TAG, "red", 0, 1023, after, END);
     }
 
@@ -75,6 +80,32 @@ final class JournalMachineTest {
         assertThat(kit.runQuery(red(0)).items())
                 .extracting(stored -> stored.entry().sequenceNr())
                 .containsExactly(1L, 2L, 4L);
+    }
+
+    @Test
+    void theWritesOfOneCommandSucceedOrFailSeparatelyAndNoneOverlooksAnEvent() {
+        kit.runCommand(append("ann", 1, 1, 1));
+        Write afterARejection = new Write(0, List.of(entry("ann", 2, 1)));
+
+        List<Written> replies =
+                kit.runCommand(new AppendAll(0, List.of(afterARejection, new Write(0, List.of(entry("bob", 2, 1))))));
+
+        assertThat(replies).containsExactly(new Written(false, 1), new Written(true, 0));
+        assertThat(kit.runQuery(red(0)).items()).hasSize(2);
+        assertThatThrownBy(() -> new AppendAll(0, List.of(afterARejection, afterARejection)))
+                .hasMessageContaining("one write of an entity");
+    }
+
+    @Test
+    void noOffsetOfAnotherJournalIsOrBecomesOneOfThis() {
+        MachineTestKit<JournalMachine> other = MachineTestKit.of(JournalMachine::new);
+        other.runCommand(append("bob", 1, 20, 1));
+
+        kit.runCommand(append("ann", 1, 30, 1));
+
+        assertThat(List.of(20L, other.runQuery(red(0)).newest()))
+                .map(offset -> kit.runQuery(red(offset)))
+                .allMatch(page -> page.items().isEmpty() && page.reached() > page.newest());
     }
 
     @Test
@@ -111,7 +142,8 @@ final class JournalMachineTest {
 
         assertThat(large.items()).hasSize(1);
         assertThat(large.reached()).isEqualTo(1);
-        assertThat(sparse).isEqualTo(new Entries(List.of(), 1000, 1500));
+        long base = large.items().getFirst().offset() - 1;
+        assertThat(sparse).isEqualTo(new Entries(List.of(), base + 1000, base + 1500));
     }
 
     @Test
@@ -119,11 +151,12 @@ final class JournalMachineTest {
         kit.runCommand(append("ann", 1, 1, 1));
         ReadEntity ofAnn = new ReadEntity(Kind.EVENTS, "ann", 1, END);
         kit.runCommand(new PutState(entry("ann", 1, 1)));
-        assertThat(List.of(ofAnn, red(1))).noneMatch(kit::isReady);
+        ReadIndex ofRed = red(kit.runQuery(red(0)).newest());
+        assertThat(List.of(ofAnn, new ReadEvents("ann", 1, END), ofRed)).noneMatch(kit::isReady);
 
         kit.runCommand(append("bob", 1, 1, 1));
 
-        assertThat(kit.isReady(red(1))).isTrue();
+        assertThat(kit.isReady(ofRed)).isTrue();
         assertThat(kit.isReady(ofAnn)).isFalse();
     }
 
@@ -212,6 +245,20 @@ final class JournalMachineTest {
                         .events())
                 .extracting(event -> event.value().orElseThrow().data())
                 .containsExactly("xx");
+    }
+
+    @Test
+    void anOperatorPagesThroughSnapshots() {
+        LongStream.rangeClosed(1, 60).forEach(number -> kit.runCommand(save(number, SnapshotRequests.NEW_UPLOAD)));
+        kit.runCommand(save(61, upload(2)));
+
+        SnapshotList first = kit.runQuery(new ShowSnapshots("ann", Optional.empty()));
+        SnapshotList rest = kit.runQuery(new ShowSnapshots("ann", Optional.of(12L)));
+
+        assertThat(first.snapshots().getFirst().value().size()).isEqualTo(20_100);
+        assertThat(first.snapshots().getLast().sequenceNr()).isEqualTo(12);
+        assertThat(List.of(first.more(), rest.more())).containsExactly(true, false);
+        assertThat(rest.snapshots()).hasSize(11);
     }
 
     /** Logs and tables have these bytes, so they must never change. */

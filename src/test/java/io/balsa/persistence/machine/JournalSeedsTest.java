@@ -3,15 +3,18 @@ package io.balsa.persistence.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.persistence.machine.HistoryRequests.Append;
+import io.balsa.persistence.machine.HistoryRequests.AppendAll;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Index;
-import io.balsa.persistence.machine.HistoryRequests.Kind;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
 import io.balsa.persistence.machine.HistoryRequests.ReadHighest;
 import io.balsa.persistence.machine.HistoryRequests.ReadIds;
 import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
+import io.balsa.persistence.machine.HistoryRequests.Write;
+import io.balsa.persistence.machine.Inspection.Erase;
+import io.balsa.persistence.machine.Inspection.Kind;
 import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
@@ -38,6 +41,7 @@ final class JournalSeedsTest {
     @Test
     void replicasAgreeAndEveryIndexHasTheSameEntries() {
         Simulation.Report report = Simulation.of(JournalMachine::new)
+                .upgradeFrom(FirstJournal::new)
                 .commands(JournalSeedsTest::command)
                 .onReply(Append.class, (append, written, random) -> next(append, written.highest(), random))
                 .onReply(
@@ -58,6 +62,7 @@ final class JournalSeedsTest {
                 .run();
 
         assertThat(report.timers()).as("%s", report).isPositive();
+        assertThat(report.upgrades()).as("%s", report).isPositive();
     }
 
     private static Optional<Append> next(Append before, long highest, RandomGenerator random) {
@@ -69,12 +74,19 @@ final class JournalSeedsTest {
     private static Command<?> command(RandomGenerator random) {
         String id = IDS.get(random.nextInt(IDS.size()));
         int number = 1 + random.nextInt(9);
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(10)) {
             case 0 -> new DeleteEvents(id, random.nextBoolean() ? number : END);
             case 1 -> new PutState(JournalMachineTest.entry(id, number, 8));
             case 2 -> new PutState(new Entry(id, 0, 0, "", "", List.of(), Optional.empty(), Optional.empty()));
             case 3 -> new AddPart(SnapshotRequests.NEW_UPLOAD, new byte[number]);
             case 4 -> new DeleteSnapshots(new Criteria("ann", 0, random.nextInt(4), 0, END));
+            case 5 -> new Erase(random.nextBoolean() ? id : "ann");
+            case 6 ->
+                new AppendAll(
+                        0,
+                        IDS.stream()
+                                .map(each -> new Write(number, List.of(JournalMachineTest.entry(each, number + 1, 8))))
+                                .toList());
             default -> JournalMachineTest.append(id, number, number + random.nextInt(3), 8);
         };
     }

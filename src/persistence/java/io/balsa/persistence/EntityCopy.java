@@ -1,0 +1,120 @@
+package io.balsa.persistence;
+
+import static io.balsa.persistence.Stages.join;
+
+import io.balsa.persistence.machine.Entry;
+import io.balsa.persistence.machine.HistoryRequests.Entries;
+import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
+import io.balsa.persistence.machine.HistoryRequests.Stored;
+import io.balsa.persistence.machine.ImportRequests.Copied;
+import io.balsa.persistence.machine.ImportRequests.CopyEntries;
+import io.balsa.persistence.machine.ImportRequests.EndCopy;
+import io.balsa.persistence.machine.ImportRequests.ReadBack;
+import io.balsa.persistence.machine.Inspection.Kind;
+import io.balsa.persistence.machine.SnapshotRequests.Criteria;
+import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
+import io.balsa.persistence.machine.SnapshotRequests.Found;
+import io.balsa.persistence.machine.SnapshotRequests.Header;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Writes one entity of another journal, reads it back, and compares. It skips what an earlier attempt has written. */
+final class EntityCopy implements OtherJournal.Parts {
+    private final JournalClient client;
+    private final Snapshots snapshots;
+    private final String id;
+    private final Copied before;
+    private final LongAdder events;
+    private final EntityDigest original = new EntityDigest();
+    private final List<Stored> unsent = new ArrayList<>();
+    private long unsentBytes;
+
+    /** @param events counts the events of the import */
+    EntityCopy(JournalClient client, Snapshots snapshots, String id, Copied before, LongAdder events) {
+        this.client = client;
+        this.snapshots = snapshots;
+        this.id = id;
+        this.before = before;
+        this.events = events;
+    }
+
+    void from(OtherJournal other) {
+        other.read(id, this);
+        sendEvents();
+        String digest = original.text();
+        if (!digest.equals(digestOfCopy())) {
+            throw new IllegalStateException("the copy differs from the original, so one of them has changed since an"
+                    + " earlier attempt: stop all entities, and import into an empty journal");
+        }
+        join(client.submit(new EndCopy(id, digest)));
+    }
+
+    @Override
+    public void event(Stored event) {
+        original.event(event);
+        event.entry().value().ifPresent(_ -> events.increment());
+        if (event.entry().sequenceNr() > before.highest()) {
+            if (unsentBytes + event.entry().size() > client.batchBytes()) {
+                sendEvents();
+            }
+            unsent.add(event);
+            unsentBytes += event.entry().size();
+        }
+    }
+
+    private void sendEvents() {
+        if (!unsent.isEmpty()) {
+            send(Kind.EVENTS, List.copyOf(unsent));
+            unsent.clear();
+            unsentBytes = 0;
+        }
+    }
+
+    @Override
+    public void snapshot(Header header, byte[] bytes) {
+        original.snapshot(header, bytes);
+        join(snapshots.upload(header, bytes));
+    }
+
+    @Override
+    public void state(Stored state) {
+        original.state(state);
+        if (before.revision() == 0) {
+            send(Kind.STATES, List.of(state));
+        }
+    }
+
+    private void send(Kind kind, List<Stored> entries) {
+        if (!join(client.submit(new CopyEntries(kind, entries)))) {
+            throw new IllegalStateException(
+                    "an actor or a second import has written it meanwhile: stop that, and run the import again");
+        }
+    }
+
+    private String digestOfCopy() {
+        EntityDigest copy = new EntityDigest();
+        Entries page = null;
+        for (long after = 0; page == null || after < page.newest(); after = page.reached()) {
+            page = readBack(Kind.EVENTS, after);
+            page.items().forEach(copy::event);
+        }
+        copy.event(new Stored(0, Entry.deletion(id, page.newest(), 0)));
+        for (Optional<Found> next = snapshotThrough(Long.MAX_VALUE); next.isPresent(); ) {
+            Header header = next.get().saved().header();
+            copy.snapshot(header, join(snapshots.download(next.get())));
+            next = snapshotThrough(header.sequenceNr() - 1);
+        }
+        readBack(Kind.STATES, 0).items().forEach(copy::state);
+        return copy.text();
+    }
+
+    private Entries readBack(Kind kind, long after) {
+        return join(client.read(new ReadBack(new ReadEntity(kind, id, after, Long.MAX_VALUE))));
+    }
+
+    private Optional<Found> snapshotThrough(long number) {
+        return join(client.read(new FindSnapshot(Criteria.through(id, number))));
+    }
+}

@@ -1,0 +1,67 @@
+package io.balsa.persistence;
+
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
+import io.balsa.persistence.machine.HistoryRequests.Rows;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The pages of a replay. The first one shows how many events fit into a page, so the following ones are asked for by
+ * their numbers, while the actor still gets the one before.
+ */
+final class ReplayPages {
+    private static final int AHEAD = 3;
+
+    private final EventRequests requests;
+    private final String persistenceId;
+    private final Deque<Asked> asked = new ArrayDeque<>();
+    private long end;
+    private long perPage = 1;
+
+    /** The number after which the next range begins; negative until the first page has come. */
+    private long askedThrough = -1;
+
+    private record Asked(long through, CompletionStage<Rows> page) {}
+
+    /** Asks for the first page. It may reach beyond the end of the replay. */
+    ReplayPages(EventRequests requests, String persistenceId, long after, long through) {
+        this.requests = requests;
+        this.persistenceId = persistenceId;
+        this.end = through;
+        asked.add(new Asked(through, requests.firstOfReplay(persistenceId, after, through)));
+    }
+
+    boolean hasNext() {
+        return !asked.isEmpty();
+    }
+
+    /** Waits for the next page. */
+    List<byte[]> next() {
+        Asked range = asked.remove();
+        Rows page = Stages.join(range.page());
+        end = Math.min(end, page.newest());
+        if (askedThrough < 0) {
+            askedThrough = page.reached();
+        } else if (page.reached() < Math.min(range.through(), end)) {
+            asked.addFirst(ask(page.reached(), range.through()));
+        }
+        if (page.items().isEmpty()) {
+            perPage = Long.MAX_VALUE; // it has met a gap in the numbers, which may be of any length
+        } else if (page.reached() < range.through()) {
+            perPage = page.items().size();
+        }
+        while (asked.size() < AHEAD && askedThrough < end) {
+            long after = askedThrough;
+            askedThrough += Math.min(perPage, end - after);
+            asked.add(ask(after, askedThrough));
+        }
+        return page.items();
+    }
+
+    private Asked ask(long after, long through) {
+        return new Asked(through, requests.page(new ReadEvents(persistenceId, after, through), Duration.ZERO));
+    }
+}

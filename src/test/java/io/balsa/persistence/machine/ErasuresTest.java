@@ -1,0 +1,89 @@
+package io.balsa.persistence.machine;
+
+import static io.balsa.persistence.machine.JournalMachineTest.append;
+import static io.balsa.persistence.machine.JournalMachineTest.entry;
+import static io.balsa.persistence.machine.JournalMachineTest.red;
+import static io.balsa.persistence.machine.JournalMachineTest.save;
+import static io.balsa.persistence.machine.SnapshotRequests.NEW_UPLOAD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.persistence.machine.HistoryRequests.PutState;
+import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
+import io.balsa.persistence.machine.Inspection.Erase;
+import io.balsa.persistence.machine.Inspection.Kind;
+import io.balsa.persistence.machine.Inspection.ListIds;
+import io.balsa.persistence.machine.Inspection.Result;
+import io.balsa.persistence.machine.Inspection.ShowSnapshots;
+import io.balsa.persistence.machine.SnapshotRequests.Criteria;
+import io.balsa.persistence.machine.SnapshotRequests.Recover;
+import io.balsa.persistence.machine.SnapshotRequests.SnapshotAndEvents;
+import io.balsa.testkit.MachineTestKit;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class ErasuresTest {
+    private final MachineTestKit<JournalMachine> kit = MachineTestKit.of(JournalMachine::new);
+
+    private Result erase(String id) {
+        return kit.runCommand(new Erase(id)).result();
+    }
+
+    private SnapshotAndEvents recovery() {
+        return kit.runQuery(new Recover(Criteria.through("ann", Long.MAX_VALUE)));
+    }
+
+    @Test
+    void aLargeEntityRecoversEmptyAtOnceAndItsBytesFollow() {
+        kit.runCommand(append("ann", 1, 2500, 100));
+        kit.runCommand(append("bob", 1, 1, 1));
+        LongStream.rangeClosed(1, 80).forEach(number -> kit.runCommand(save(number, NEW_UPLOAD)));
+        kit.runCommand(new PutState(entry("ann", 1, 5000)));
+
+        assertThat(erase("ann")).isEqualTo(Result.ERASED);
+
+        assertThat(recovery().snapshot()).isEmpty();
+        assertThat(recovery().events().items()).isEmpty();
+        assertThat(kit.runQuery(new ShowSnapshots("ann", Optional.empty())).snapshots())
+                .isEmpty();
+        assertThat(kit.runQuery(new ReadEntity(Kind.STATES, "ann", 0, 9)).items())
+                .allMatch(state -> state.entry().value().isEmpty());
+        kit.timePasses(Duration.ofSeconds(1));
+        assertThat(kit.runQuery(red(0)).items()).hasSize(1);
+        assertThat(kit.machine().storedBytes()).isLessThan(2500);
+    }
+
+    @Test
+    void anActorWithTheOldStateCanNeitherWriteNorSaveASnapshot() {
+        kit.runCommand(append("ann", 1, 2, 1));
+        erase("ann");
+
+        assertThat(kit.runCommand(append("ann", 3, 3, 1)).stored()).isFalse();
+        assertThat(kit.runCommand(save(2, NEW_UPLOAD))).isEmpty();
+
+        assertThat(recovery().events().newest()).isEqualTo(3);
+        assertThat(kit.runCommand(save(3, NEW_UPLOAD))).isPresent();
+        assertThat(kit.runCommand(append("ann", 4, 4, 1)).stored()).isTrue();
+        kit.timePasses(Duration.ofSeconds(1));
+        assertThat(recovery().snapshot()).isPresent();
+        assertThat(recovery().events().items()).hasSize(1);
+    }
+
+    @Test
+    void aSnapshotBeyondTheLastEventIsErasedToo() {
+        kit.runCommand(save(7, NEW_UPLOAD));
+
+        assertThat(erase("ann")).isEqualTo(Result.ERASED);
+
+        assertThat(recovery().snapshot()).isEmpty();
+    }
+
+    @Test
+    void aMisspeltIdCreatesNoEntity() {
+        assertThat(erase("anne")).isEqualTo(Result.NOT_FOUND);
+
+        assertThat(kit.runQuery(new ListIds(Optional.empty(), Optional.empty())).ids())
+                .isEmpty();
+    }
+}
