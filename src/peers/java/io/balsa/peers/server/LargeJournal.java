@@ -2,6 +2,7 @@ package io.balsa.peers.server;
 
 import io.balsa.peers.run.Child;
 import io.balsa.peers.run.Figures;
+import io.balsa.peers.run.Nodes;
 import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Plan;
 import io.balsa.peers.run.Subject;
@@ -10,8 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
-/** The restart of a single node whose events far exceed its heap, against that of a node without events. */
+/** The writes, queries and restart of a single node whose events far exceed its heap, against an empty node. */
 public final class LargeJournal {
     private static final int ENTITIES = 100;
     private static final int PER_WRITE = 50;
@@ -40,12 +42,33 @@ public final class LargeJournal {
         Application application = new Application(full);
         for (int step = 0; step < gigabytes * STEPS; step++) {
             System.err.println("filling: " + 100 * step / (gigabytes * STEPS) + " %");
-            application.prepare("fill " + ENTITIES + " " + PER_STEP + " " + PER_WRITE);
+            application.prepare("fill " + ENTITIES + " " + PER_STEP + " " + PER_WRITE + " old");
         }
+        compareLoads(Map.of(full, application, empty, new Application(empty)), List.of(full, empty));
         String title = "kill -9 of a single node with a heap of 512 MB and " + ENTITIES * events + " events of "
                 + Plan.SIZE + " bytes, until its next commit";
         Turns.compare(title, plan.turns(), List.of(full, empty), LargeJournal::restart);
-        application.measure("recover 1 " + events, Duration.ofMillis(1)); // fails if the restarts have lost events
+        application.measure(
+                "recover 1 " + events + " old", Duration.ofMillis(1)); // fails if the restarts have lost events
+    }
+
+    private void compareLoads(Map<Nodes, Application> applications, List<Nodes> both) throws Exception {
+        for (Nodes node : both) {
+            applications.get(node).measure("write 1000", plan.warmup().dividedBy(2));
+        }
+        Turns.compare(
+                "events of 1,000 entities",
+                plan.turns(),
+                both,
+                node -> applications.get(node).measure("write 1000", plan.turn()));
+        Application ofFull = applications.get(both.getFirst());
+        for (String query : List.of("byTag", "bySlices")) {
+            Turns.compare(
+                    "the 1,000,000 oldest events, " + query,
+                    plan.turns(),
+                    both.subList(0, 1),
+                    node -> ofFull.measure(query + " 1000000 old", plan.turn()));
+        }
     }
 
     private static BalsaServers start(String name) throws Exception {

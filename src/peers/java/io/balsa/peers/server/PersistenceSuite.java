@@ -16,13 +16,25 @@ public final class PersistenceSuite {
     static final String JOURNAL = "raft.machines.journal = io.balsa.persistence.machine.JournalMachine\n";
 
     /** Ten entities get 10,000 events each, ten at a time. */
-    private static final String FILL = "fill 10 10000 10";
+    private static final String FILL = "fill 10 10000 10 old";
 
-    private static final String RECOVER = "recover 10 10000";
+    private static final String FILL_SHORT = "fill 1000 10 1 short";
+    private static final String RECOVER = "recover 10 10000 old";
+    private static final String RECOVER_SHORT = "recover 1000 10 short";
+    private static final String BY_TAG = "byTag 100000 old";
+    private static final String PROJECT = "project 10000 short";
 
     /** Mostly small batches, because the compiler counts calls. */
-    private static final List<String> WARMUP =
-            List.of("write 1000", "write 16", "write 1", RECOVER, "write 4", "write 1000", "write 1", RECOVER);
+    private static final List<String> WARMUP = List.of(
+            "write 1000",
+            "write 16",
+            "write 1",
+            RECOVER,
+            RECOVER_SHORT,
+            "write 1000",
+            "write 1",
+            RECOVER,
+            RECOVER_SHORT);
 
     private final Plan plan;
     private final List<Nodes> clusters = new ArrayList<>();
@@ -45,11 +57,19 @@ public final class PersistenceSuite {
         compare("events of 1,000 entities", "write 1000");
         compare("events of one entity", "write 1");
         compare("recoveries of an entity with 10,000 events", RECOVER);
+        compare("recoveries of an entity with 10 events", RECOVER_SHORT);
         // The JDBC plug-in keeps polling after its first query, so queries come last.
         for (Nodes cluster : clusters) {
             applications.get(cluster).measure("follow 0", plan.warmup().dividedBy(4));
         }
         compare("from a write to a live query by tag, with 5 ms between writes", "follow 5");
+        compareWarm("catching up with 100,000 events by tag", BY_TAG, clusters);
+        compareWarm("events of an exactly-once projection that counts for 1,000 entities", PROJECT, withProjections());
+        clusters.removeIf(PostgresServers.class::isInstance);
+        compareWarm(
+                "catching up with the same events by slices, which the JDBC plug-in lacks",
+                "bySlices 100000 old",
+                clusters);
         withIdleQueries();
     }
 
@@ -58,6 +78,7 @@ public final class PersistenceSuite {
         cluster.start();
         Application application = new Application(cluster);
         application.prepare(FILL);
+        application.prepare(FILL_SHORT);
         for (String order : WARMUP) {
             application.measure(order, plan.warmup().dividedBy(WARMUP.size()));
         }
@@ -66,7 +87,7 @@ public final class PersistenceSuite {
 
     /** Leaves out the JDBC plug-in, whose 1,000 polls a second would take time from Balsa's turns. */
     private void withIdleQueries() throws Exception {
-        clusters.removeIf(PostgresServers.class::isInstance);
+        compare("events of one entity, before the idle queries", "write 1");
         for (Nodes cluster : clusters) {
             applications.get(cluster).prepare("openIdleQueries 1000");
             applications.get(cluster).measure("write 4", plan.turn());
@@ -75,9 +96,28 @@ public final class PersistenceSuite {
         compare("events of one entity, beside the same queries", "write 1");
     }
 
+    /** A variant may be a release without projections. */
+    private List<Nodes> withProjections() {
+        return clusters.stream()
+                .filter(cluster ->
+                        cluster.subject().name().equals(cluster.subject().system()))
+                .toList();
+    }
+
+    private void compareWarm(String title, String order, List<Nodes> among) throws Exception {
+        for (Nodes cluster : among) {
+            applications.get(cluster).prepare(order);
+        }
+        compare(title, order, among);
+    }
+
     private void compare(String title, String order) throws Exception {
+        compare(title, order, clusters);
+    }
+
+    private void compare(String title, String order, List<Nodes> among) throws Exception {
         Duration time = plan.turn();
-        Turns.compare(title, plan.turns(), clusters, cluster -> {
+        Turns.compare(title, plan.turns(), among, cluster -> {
             cluster.leader(); // fails unless the standby is still synchronous
             return applications.get(cluster).measure(order, time);
         });

@@ -1,5 +1,9 @@
 package io.balsa.peers.application;
 
+import java.util.UUID;
+import org.apache.pekko.projection.ProjectionBehavior;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.bench.ClosedLoop;
@@ -30,11 +34,10 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Runs entities and queries. Its arguments are the system, and the settings that say where its servers are. Each order
- * has the name of a method here, followed by the method's numbers.
+ * has the name of a method here, followed by its arguments.
  */
 final class ApplicationProcess implements Orders.Taker {
     private static final String WRITER = "writer";
-    private static final String OLD = "old";
     private static final String FOLLOWED = "followed";
     private static final String IDLE = "idle";
 
@@ -64,8 +67,12 @@ final class ApplicationProcess implements Orders.Taker {
         int first = Integer.parseInt(order[1]);
         return switch (order[0]) {
             case "write" -> write(first, Duration.ofMillis(Long.parseLong(order[2])));
-            case "fill" -> fill(first, Integer.parseInt(order[2]), Integer.parseInt(order[3]));
-            case "recover" -> recover(first, Integer.parseInt(order[2]), Duration.ofMillis(Long.parseLong(order[3])));
+            case "fill" -> fill(first, Integer.parseInt(order[2]), Integer.parseInt(order[3]), order[4]);
+            case "recover" ->
+                recover(first, Integer.parseInt(order[2]), order[3], Duration.ofMillis(Long.parseLong(order[4])));
+            case "byTag" -> catchUp(first, queries(CurrentEventsByTagQuery.class).currentEventsByTag(order[2], Offset.noOffset()));
+            case "bySlices" -> catchUp(first, queries(CurrentEventsBySliceQuery.class).currentEventsBySlices(order[2], 0, 1023, Offset.noOffset()));
+            case "project" -> project(first, order[2]);
             case "follow" -> follow(first, Duration.ofMillis(Long.parseLong(order[2])));
             default -> openIdleQueries(first);
         };
@@ -81,11 +88,11 @@ final class ApplicationProcess implements Orders.Taker {
         return Figures.line(loops.finish());
     }
 
-    /** Gives each old entity so many more events. They write at the same time, so their events are mixed. */
-    private int fill(int count, int events, int perWrite) {
+    /** Gives each entity of a type so many more events. They write at the same time, so their events are mixed. */
+    private int fill(int count, int events, int perWrite, String type) {
         CompletableFuture<?>[] ends = new CompletableFuture<?>[count];
         for (int number = 0; number < count; number++) {
-            ActorRef<Entity.Command> entity = entity(OLD, number);
+            ActorRef<Entity.Command> entity = entity(type, number);
             CompletableFuture<Long> written = CompletableFuture.completedFuture(0L);
             for (int done = 0; done < events; done += perWrite) {
                 written = written.thenCompose(before -> persist(entity, perWrite));
@@ -96,19 +103,64 @@ final class ApplicationProcess implements Orders.Taker {
         return count;
     }
 
-    /** Starts and stops a second actor for one old entity after the other. */
-    private String recover(int count, long events, Duration time) {
+    /** Starts and stops a second actor for one entity after the other. */
+    private String recover(int count, long events, String type, Duration time) {
         LatencyRecorder times = new LatencyRecorder();
         long began = System.nanoTime();
         for (int round = 0; System.nanoTime() - began < time.toNanos(); round++) {
             long spawned = System.nanoTime();
-            long found = stop(spawn(OLD, round % count)).join();
+            long found = stop(spawn(type, round % count)).join();
             times.done(System.nanoTime() - spawned);
             if (found != events) {
                 throw new IllegalStateException("an entity has recovered " + found + " of " + events + " events");
             }
         }
         return Figures.line(times.after(System.nanoTime() - began));
+    }
+
+    /** Reads so many events, and measures the time from each one to the next. */
+    private String catchUp(int events, Source<?, ?> query) {
+        Intervals times = new Intervals();
+        query.take(events).runForeach(event -> times.next(), system).toCompletableFuture().join();
+        return times.line(events);
+    }
+
+    /** Runs a new projection until it has saved the offsets of so many events with a tag. */
+    private String project(int events, String tag) throws InterruptedException, TimeoutException {
+        Intervals times = new Intervals();
+        Semaphore saved = new Semaphore(0);
+        var projection = Projections.counting(UUID.randomUUID().toString(), tag, Adapter.toTyped(system))
+                .withStatusObserver(new SavedOffsets<>(() -> {
+                    times.next();
+                    saved.release();
+                }));
+        ActorRef<ProjectionBehavior.Command> running = Adapter.spawnAnonymous(system, ProjectionBehavior.create(projection));
+        if (!saved.tryAcquire(events, Child.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new TimeoutException(saved.availablePermits() + " of " + events + " events were projected");
+        }
+        running.tell(ProjectionBehavior.stopMessage());
+        return times.line(events);
+    }
+
+    private static final class Intervals {
+        private final LatencyRecorder times = new LatencyRecorder();
+        private final long began = System.nanoTime();
+        private long last = began;
+        private int count;
+
+        synchronized void next() {
+            long now = System.nanoTime();
+            times.done(now - last);
+            last = now;
+            count++;
+        }
+
+        synchronized String line(int expected) {
+            if (count != expected) {
+                throw new IllegalStateException(count + " of " + expected + " events have arrived");
+            }
+            return Figures.line(times.after(last - began));
+        }
     }
 
     /** Measures each event from its creation to its delivery by a live query by tag, which stays open afterwards. */
