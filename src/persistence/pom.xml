@@ -68,6 +68,19 @@
       <artifactId>pekko-persistence-query_${scala.binary.version}</artifactId>
       <version>${pekko.version}</version>
     </dependency>
+    <!-- An application with projections brings its own version. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
+      <version>${pekko-projection.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

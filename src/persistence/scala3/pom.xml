@@ -52,6 +52,19 @@
       <artifactId>pekko-persistence-query_3</artifactId>
       <version>${pekko-scala3.version}</version>
     </dependency>
+    <!-- An application with projections brings its own version. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-core_3</artifactId>
+      <version>1.1.0</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -19,7 +19,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * An application with a node, sharded accounts and their view. It writes to all accounts in turn until its folder has
+ * An application with a node, sharded accounts and their views. It writes to all accounts in turn until its folder has
  * the file {@value #STOP_FILE}, and prints each {@link Ack}. After a write without a reply, it sends one with a
  * new name, so each name is stored at most once.
  */
@@ -44,6 +44,7 @@ final class Bank {
         ClusterSharding sharding = ClusterSharding.get(system);
         sharding.init(Entity.of(KEY, entity -> Account.create(entity.getEntityId(), Account.Snapshots.SMALL)));
         new AccountView(config.getString("bank.view")).start(system);
+        AccountDigests.start(system);
         int first = config.getInt("bank.first-account");
         Source.range(0, Integer.MAX_VALUE - ACCOUNTS)
                 .throttle(WRITES_PER_SECOND, Duration.ofSeconds(1))

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three applications with a node each run 1,000 sharded entities and a projection. Under load, the leader is killed,
- * some entities get a second writer, and all are killed. The database of the projection is in the JVM of the test, as
- * is a client that keeps reading the journal. A failed run leaves its folder, with the output of each process.
+ * Three applications with a node each run 1,000 sharded entities and two projections. Under load, the leader is
+ * killed, some entities get a second writer, and all are killed. One view is in the key-value store. The database of
+ * the other is in the JVM of the test, as is a client that keeps reading the journal. A failed run leaves its folder.
  *
  * <p>In CI, {@code JournalOperationsIT} kills a node under an entity and a live query.
  */
@@ -64,6 +64,9 @@ final class ShardedEntitiesIT {
             writeThroughFaults(view);
             List<Row> journal = checkedJournal();
             checkView(view, journal);
+            Waiting.await(
+                    "the view in the store equals the events",
+                    () -> AccountDigests.equal(Row.after(0, client), client));
             assertThat(conflictsOfSecondWriter).isEqualTo(SECOND_WRITERS);
             assertThat(banks.said()).anyMatch(line -> line.contains(CONFLICT));
             assertThat(Waiting.join(Balsa.get(client).connection().admin().verify(Waiting.LIMIT)))
