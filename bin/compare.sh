@@ -23,7 +23,7 @@ dongting=${HOME:-}/.m2/repository/com/github/dtprj
 if [ ! -f "$application/classpath" ] ||
     [ -n "$(find "$home/src/peers" "$lib"/*.jar "$dongting" -cnewer "$application/classpath" 2>/dev/null | head -n 1)" ]; then
     echo "compiling the drivers" >&2
-    "$home/src/build/maven.sh" -Ppeers -Dmaven.test.skip -pl src/peers/application -am compile ||
+    "$home/src/build/maven.sh" -Ppeers -Dmaven.test.skip -Dscala3.skip -pl src/peers/application -am compile ||
         fail "the build has failed" "run it by itself: mvn -Ppeers -Dmaven.test.skip compile"
 fi
 

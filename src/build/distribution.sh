@@ -38,7 +38,7 @@ if ! is_built; then
     if ! is_built; then
         echo "building $home, once; the first time takes a minute or two" >&2
         rm -f "$distribution"/lib/*.jar # Maven would leave the jars of replaced libraries
-        "$home/src/build/maven.sh" -Dmaven.test.skip -Pdistribution -pl src/server -am package ||
+        "$home/src/build/maven.sh" -Dmaven.test.skip -Dscala3.skip -Pdistribution -pl src/server -am package ||
             fail "the build has failed" "run it by itself: mvn -DskipTests package"
         is_built || fail "the build has left no distribution under $home/target" "mvn clean package"
     fi

@@ -256,6 +256,8 @@
                     <property name="root" value="${maven.multiModuleProjectDirectory}"/>
                     <property name="group" value="${project.build.directory}/docs/repository/io/balsa"/>
                     <delete dir="${group}"/>
+                    <!-- The folder would keep the artifacts for Scala 3 of an earlier build. -->
+                    <delete dir="${distribution}/repository"/>
                     <copy file="${root}/pom.xml" tofile="${group}/balsa-parent/${project.version}/balsa-parent-${project.version}.pom"/>
                     <copy file="${build.folder}/core/published.pom" tofile="${group}/balsa-core/${project.version}/balsa-core-${project.version}.pom"/>
                     <copy todir="${group}">
@@ -264,7 +266,16 @@
                     </copy>
                     <copy todir="${group}">
                       <fileset dir="${build.folder}" includes="client/*.jar core/*.jar pekko/*.jar persistence/*.jar rocksdb/*.jar testkit/*.jar"/>
+                      <fileset dir="${build.folder}" includes="pekko_3/*.jar persistence_3/*.jar">
+                        <exclude name="**" if="scala3.skip"/>
+                      </fileset>
                       <regexpmapper from="^(\w+)/(balsa-\1-\Q${project.version}\E\.jar)$" to="balsa-\1/${project.version}/\2" handledirsep="true"/>
+                    </copy>
+                    <copy todir="${group}">
+                      <fileset dir="${root}/src" includes="pekko/scala3/pom.xml persistence/scala3/pom.xml">
+                        <exclude name="**" if="scala3.skip"/>
+                      </fileset>
+                      <regexpmapper from="^(\w+)/" to="balsa-\1_3/${project.version}/balsa-\1_3-${project.version}.pom" handledirsep="true"/>
                     </copy>
                   </target>
                 </configuration>
@@ -316,6 +327,33 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!--
+      Builds the artifacts for Scala 3 first, for the Maven repository in the distribution. A node needs none of them, so
+      src/build/distribution.sh passes -Dscala3.skip.
+    -->
+    <profile>
+      <id>scala3</id>
+      <activation>
+        <property>
+          <name>!scala3.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>balsa-persistence_3</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
     <!-- As in the parent. -->
     <profile>

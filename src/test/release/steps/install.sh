@@ -6,6 +6,7 @@ step_archive() {
     [ "$("$distribution/bin/node.sh" --version)" = "balsa $version" ] || fail "the node is not of $version"
     follow_readme "$distribution"
     follow_actors "$distribution"
+    resolve_scala3
 }
 
 step_clone() {
@@ -49,6 +50,18 @@ follow_actors() (
     mvn -B -f examples test >output 2>&1 && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' output ||
         fail "the test of actors.md does not pass: $(tail -n 30 output)"
 )
+
+# Resolves the artifacts for Scala 3 from the repository that follow_actors has copied.
+resolve_scala3() {
+    local artifact
+    mkdir -p "$work/copied"
+    pom copied "<dependencies>$(dependency io.balsa balsa-persistence_3 "<version>$version</version>")</dependencies>"
+    mvn -B -q -f "$work/copied/pom.xml" dependency:copy-dependencies
+    for artifact in balsa-pekko_3 balsa-persistence_3; do
+        cmp "$work/copied/target/dependency/$artifact-$version.jar" "$published/$artifact/$version/$artifact-$version.jar" ||
+            fail "the repository of the distribution lacks the released $artifact"
+    done
+}
 
 # follow_readme FOLDER: uses the running node with the client of that folder, and with the program of its README.
 follow_readme() (
