@@ -49,6 +49,8 @@ public final class DashboardRoutes {
             "sessions.mjs",
             "shards.mjs",
             "readers.mjs",
+            "entities.mjs",
+            "projections.mjs",
             "scopes.mjs",
             "text.mjs",
             "trace.mjs",

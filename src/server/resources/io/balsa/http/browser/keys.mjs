@@ -6,7 +6,7 @@ import { withQuery } from './nodes.mjs';
 import { within } from './scopes.mjs';
 import { bytes, duration, hex, lines, size } from './text.mjs';
 
-const LISTED_BYTES = 160;
+export const LISTED_BYTES = 160;
 const LISTED_BINARY_BYTES = 16;
 const MAX_KEY_BYTES = 4096;
 
@@ -38,14 +38,14 @@ export async function readWhole({ key, keyEncoding, scope }, nodes) {
 
 let wanted = null;
 
-async function showWhole(listed, nodes) {
+async function showWhole(listed, nodes, read) {
   const turn = {};
   wanted = turn;
   byId('h-whole').replaceChildren(stored(listed.key, listed.keyEncoding));
   byId('value').textContent = '';
   say(byId('about'), 'Reading…');
   byId('whole').showModal();
-  const [about, text, isHex = false] = await readWhole(listed, nodes).then(({ value, encoding }) => {
+  const [about, text, isHex = false] = await read(listed, nodes).then(({ value, encoding }) => {
     const all = bytes(value, encoding);
     const length = size(all.length);
     return encoding ? [`${length}, binary, in hexadecimal`, hex(all), true] : [length, lines(value)];
@@ -57,13 +57,14 @@ async function showWhole(listed, nodes) {
   }
 }
 
-function drawValue(entry, nodes) {
-  const { value, encoding, valueBytes } = entry;
+/** Draws the beginning of a value, and a button that will `read` the rest. */
+export function drawValue(entry, nodes, read = readWhole) {
+  const { value, encoding, valueBytes, isPart } = entry;
   const all = bytes(value, encoding);
   const cut = valueBytes !== undefined || (encoding && all.length > LISTED_BINARY_BYTES);
   const shown = encoding ? el('code', {}, hex(all.slice(0, LISTED_BINARY_BYTES))) : stored(value);
-  const open = () => el('button', { type: 'button', onclick: () => showWhole(entry, nodes) },
-    `Show all ${size(valueBytes ?? all.length)}`);
+  const open = () => el('button', { type: 'button', onclick: () => showWhole(entry, nodes, read) },
+    `Show ${isPart ? 'the first' : 'all'} ${size(valueBytes ?? all.length)}`);
   return [encoding ? el('i', {}, 'binary ') : null, shown, cut ? '… ' : ' ',
     cut || value.includes('\n') ? open() : null];
 }

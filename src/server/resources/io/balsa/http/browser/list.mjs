@@ -36,7 +36,7 @@ export class ListView {
     if (subject) {
       byId('list').className = subject.name;
       byId('search').hidden = !subject.hasPrefix && !subject.matches;
-      say(byId('sought'), subject.hasPrefix ? 'Prefix' : 'Id, lock, key or client');
+      say(byId('sought'), subject.sought ?? (subject.hasPrefix ? 'Prefix' : 'Id, lock, key or client'));
       byId('refresh').hidden = subject.polls;
       say(byId('h-list'), subject.name);
     }

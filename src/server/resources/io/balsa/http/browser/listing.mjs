@@ -6,7 +6,7 @@ import { nameOf, within } from './scopes.mjs';
 import { timeOfDay } from './text.mjs';
 import { number } from './words.mjs';
 
-const ROWS = 50;
+export const ROWS = 50;
 const SEARCHED_ROWS = 500;
 const AGAIN_MS = 3000;
 const OLD_MS = 15000;
@@ -34,7 +34,7 @@ export function obstacleTo({ subject, scopes }, picture, { refused, silentMs }) 
 export class Listing {
   /**
    * @param subject what is listed: its `name`, the `path` and `parameters` of its route, the `role` that may read it,
-   *     and whether the page `polls` it
+   *     and whether the page `polls` it. Instead of naming a route, it may `read` a page itself
    * @param told is called when an answer has arrived
    */
   constructor(subject, nodes, told) {
@@ -107,10 +107,11 @@ export class Listing {
 
   /** A state machine that cannot have such items has an empty page, which `lacks` them. */
   async ask(scope, next, signal) {
-    const { path, parameters, isWhole, hasPrefix, field } = this.subject;
+    const { path, parameters, isWhole, hasPrefix, field, read } = this.subject;
+    const get = (target, json) => this.nodes.ask(target, { signal, timeout: READ_MS, json });
     const limit = this.searches() ? SEARCHED_ROWS : ROWS;
     const query = isWhole ? {} : { ...parameters, prefix: hasPrefix && this.prefix, lock: this.lock, limit, next };
-    return this.nodes.ask(withQuery(within(scope, path), query), { signal, timeout: READ_MS }).catch((failure) =>
+    return (read ? read(get, next, this.prefix) : get(withQuery(within(scope, path), query))).catch((failure) =>
       (failure.code === 'other-machine' ? { [field]: [], lacks: true } : Promise.reject(failure)));
   }
 
@@ -155,17 +156,17 @@ export class Listing {
 
   /** Returns what the page has, in words. */
   found() {
-    const { subject: { name, field }, page, cursors, prefix, scopes } = this;
+    const { subject: { name, field, one = name.slice(0, -1), sought }, page, cursors, prefix, scopes } = this;
     const count = page[field].length;
     if (count > 0) {
-      return `Page ${number(cursors.length + 1)}: ${count} ${count === 1 ? name.slice(0, -1) : name}${
+      return `Page ${number(cursors.length + 1)}: ${count} ${count === 1 ? one : name}${
         page.next ? ', and more follow' : ''}.`;
     }
     const where = scopes.length === 1 && scopes[0] ? ` in ${nameOf(scopes[0])}` : '';
     if (page.lacks) {
       return `There are no ${name}${where}: the state machine is of a kind that has none.`;
     }
-    const which = this.searches() ? ' with this text' : prefix ? ' with this prefix' : '';
+    const which = this.searches() ? ' with this text' : prefix ? ` with this ${sought?.toLowerCase() ?? 'prefix'}` : '';
     return `There are no ${cursors.length ? 'more ' : ''}${name}${which}${where}.`;
   }
 

@@ -37,11 +37,18 @@ export class Nodes {
     return `${this.protocol}//${address}${path}`;
   }
 
-  /** Sends one request. The browser shows its client certificate only to the node that has served the page. */
-  send(address, path, signal) {
+  /**
+   * Sends one request. The browser shows its client certificate only to the node that has served the page.
+   *
+   * @param json the body of a query
+   */
+  send(address, path, signal, json) {
     // A header cannot carry other characters. The node then refuses the token, which is more helpful than no answer.
     const headers = this.token ? { Authorization: `Bearer ${this.token.replace(/[^ -~]/g, '?')}` } : {};
-    return fetch(this.locate(address, path), { signal, headers, credentials: 'same-origin', cache: 'no-store' });
+    const post = json
+      && { method: 'POST', body: JSON.stringify(json), headers: { ...headers, 'Content-Type': 'application/json' } };
+    const options = { signal, headers, credentials: 'same-origin', cache: 'no-store', ...post };
+    return fetch(this.locate(address, path), options);
   }
 
   /**
@@ -49,9 +56,9 @@ export class Nodes {
    *
    * @param options `isProbe` marks a request that a working node answers at once
    */
-  async text(address, path, { timeout = TIMEOUT_MS, signal, isProbe } = {}) {
+  async text(address, path, { timeout = TIMEOUT_MS, signal, isProbe, json } = {}) {
     const limit = AbortSignal.timeout(timeout);
-    const answer = await this.send(address, path, signal ? AbortSignal.any([signal, limit]) : limit)
+    const answer = await this.send(address, path, signal ? AbortSignal.any([signal, limit]) : limit, json)
       .catch((failure) => {
         if (isProbe) {
           this.silent.add(address);
@@ -68,7 +75,14 @@ export class Nodes {
   }
 
   async ask(path, options) {
-    return (await this.answer(path, options)).body;
+    return options?.json ? this.query(path, options) : (await this.answer(path, options)).body;
+  }
+
+  /** A query is a POST, which a node accepts only from its own page. */
+  async query(path, options) {
+    const silent = new Error(`${this.home} does not answer. Open this page on another node`);
+    return JSON.parse(await this.text(this.home, path, options)
+      .catch((failure) => Promise.reject(failure.status ? failure : silent)));
   }
 
   /**

@@ -60,3 +60,5 @@ export function duration(ms) {
 }
 
 export const timeOfDay = (t) => new Date(t).toLocaleTimeString('en-GB');
+
+export const dateAndTime = (t) => new Date(t).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });

@@ -2,15 +2,19 @@
 // browser sends that part to no server, and it never has a token or the id of a session.
 
 import { byId, el, redraw } from './dom.mjs';
+import { ENTITIES, RECORDS, hasJournal } from './entities.mjs';
 import { KEYS } from './keys.mjs';
 import { LOCKS } from './locks.mjs';
 import { withQuery } from './nodes.mjs';
+import { PROJECTIONS, hasProjections } from './projections.mjs';
 import { READERS } from './readers.mjs';
 import { isScope } from './scopes.mjs';
 import { SESSIONS } from './sessions.mjs';
 import { SHARDS } from './shards.mjs';
 
+const SUBJECTS = [KEYS, LOCKS, SESSIONS, ENTITIES, RECORDS, PROJECTIONS, READERS, SHARDS];
 const TYPING_MS = 250;
+const PROJECTIONS_MS = 5000;
 
 /**
  * Returns the subject that an address lists, which the overview lacks, and the prefix. It adds the scope, the number of
@@ -18,7 +22,7 @@ const TYPING_MS = 250;
  */
 export function place(hash) {
   const [, name, query] = /^#\/(\w+)(?:\?(.*))?$/.exec(hash) ?? [];
-  const subject = [KEYS, LOCKS, SESSIONS, READERS, SHARDS].find((one) => one.name === name);
+  const subject = SUBJECTS.find((one) => one.name === name);
   const { prefix = '', in: scope, page, lock } = Object.fromEntries(new URLSearchParams(query));
   return {
     subject, prefix: subject?.hasPrefix ? prefix : '', ...(isScope(scope) && !subject?.coversCluster && { scope }),
@@ -34,7 +38,7 @@ export function hashOf({ subject, prefix, scope, page, lock }) {
 
 export class Views {
   constructor(list, told) {
-    Object.assign(this, { list, told, typing: null });
+    Object.assign(this, { list, told, typing: null, lookAt: 0 });
     addEventListener('hashchange', () => this.arrive());
     byId('prefix').addEventListener('input', () => {
       clearTimeout(this.typing);
@@ -67,8 +71,9 @@ export class Views {
     this.place = next;
     this.list.open(next);
     document.title = next.subject ? `Balsa: ${next.subject.name}` : 'Balsa';
+    const current = next.subject?.under ?? next.subject;
     byId('views').querySelectorAll('a').forEach((link) =>
-      link.setAttribute('aria-current', place(link.hash).subject === next.subject ? 'page' : 'false'));
+      link.setAttribute('aria-current', place(link.hash).subject === current ? 'page' : 'false'));
     this.told();
   }
 
@@ -81,6 +86,16 @@ export class Views {
     }
   }
 
+  /** Shows the link to the projections while there are some. Only their keys tell that. */
+  async lookForProjections(nodes, picture) {
+    const { status } = picture;
+    if (Date.now() >= this.lookAt && status?.keyValues?.includes(status.group) && picture.leader()) {
+      this.lookAt = Infinity;
+      await hasProjections(nodes).then((has) => { byId('to-projections').hidden = !has; }, () => {});
+      this.lookAt = Date.now() + PROJECTIONS_MS;
+    }
+  }
+
   /** Draws links to this view on the other nodes, and those to the views that not every cluster has. */
   drawLinks(nodes, picture) {
     this.notePage();
@@ -88,6 +103,8 @@ export class Views {
     const others = [...nodes.addresses].filter(([id, address]) => address !== nodes.home && picture.nodes.has(id))
       .map(([id, address]) => [id, nodes.locate(address, path), picture.nodes.get(id).up === false]);
     byId('to-keys').hidden = picture.status?.keyValues?.length === 0;
+    byId('to-entities').hidden = !hasJournal(picture.status);
+    this.lookForProjections(nodes, picture);
     byId('to-shards').hidden = !picture.status?.shards;
     byId('to-readers').hidden = !picture.status?.shards;
     byId('others').hidden = others.length === 0;

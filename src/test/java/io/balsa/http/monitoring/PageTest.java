@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** The files of the dashboard are small, load nothing from other servers, and never turn text into markup. */
 final class PageTest {
     private static final Path FOLDER = Path.of("src/server/resources/io/balsa/http/browser");
-    private static final long MOST_BYTES = 165_000;
+    private static final long MOST_BYTES = 172_000;
     private static final int MOST_LINES = 400;
     private static final int LONGEST_LINE = 120;
     private static final Pattern REFERENCE = Pattern.compile("(?: from '| href=\"| src=\"|url\\(|import\\()([^\"')]+)");

@@ -8,12 +8,24 @@ import io.balsa.it.fixture.Browser;
 import io.balsa.it.fixture.Nodes;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KvCommand;
+import io.balsa.persistence.machine.Entry;
+import io.balsa.persistence.machine.Entry.Payload;
+import io.balsa.persistence.machine.HistoryRequests.Append;
+import io.balsa.persistence.machine.HistoryRequests.PutState;
+import io.balsa.persistence.machine.JournalMachine;
+import io.balsa.persistence.machine.SnapshotRequests.AddPart;
+import io.balsa.persistence.machine.SnapshotRequests.Header;
+import io.balsa.persistence.machine.SnapshotRequests.SaveSnapshot;
+import io.balsa.typed.Command;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** The keys, locks and sessions of the dashboard in a browser, with one node that shows nothing without a token. */
+/** The lists of the dashboard in a browser, with one node that shows nothing without a token. */
 @Tag("platform")
 final class DashboardListsIT {
     private static final String ADMIN = "admin-token-0123456789";
@@ -32,6 +44,7 @@ final class DashboardListsIT {
     private static final String[] AS_ADMIN = {"Authorization", "Bearer " + ADMIN};
     private static final String EVIL = "<img src=x onerror=alert(1)>" + Character.toString(0x202e) + "\n";
     private static final String EVIL_SHOWN = "<img src=x onerror=alert(1)>\\u{202e}\\n";
+    private static final long JUNE = Instant.parse("2026-06-15T12:00:00Z").toEpochMilli();
     private static final String REQUESTS = "return performance.getEntriesByType('resource').map(one => one.name)";
 
     @TempDir
@@ -50,7 +63,15 @@ final class DashboardListsIT {
         browser = Browser.open();
         Path tokens = Files.writeString(folder.resolve("tokens"), "admin al " + ADMIN + "\nread eve " + READER + "\n");
         nodes = Nodes.started(
-                folder, 1, Map.of("raft.http.token-file", tokens.toString(), "raft.http.protect-reads", "on"));
+                folder,
+                1,
+                Map.of(
+                        "raft.http.token-file",
+                        tokens.toString(),
+                        "raft.http.protect-reads",
+                        "on",
+                        "raft.machines.journal",
+                        JournalMachine.class.getName()));
         Waiting.await(
                 "expiries are listed",
                 () -> nodes.get(1, "/api/v1/kv", AS_ADMIN)
@@ -183,6 +204,106 @@ final class DashboardListsIT {
         } finally {
             browser.offline(false);
         }
+    }
+
+    @Test
+    void anEntityLeadsToItsRecordsWhichStayText() throws Exception {
+        String id = "Cart|%2F&" + EVIL;
+        writeEntities(id);
+        browser.width(375);
+        open("#/entities", READER);
+        await("rows", EVIL_SHOWN + "events51", EVIL_SHOWN + "durable state1", "id-148");
+        assertThat(browser.element("to-entities").isDisplayed()).isTrue();
+        browser.click("next");
+        await("found", "Page 2: 1 entity.");
+        browser.click("previous");
+        await("rows", EVIL_SHOWN);
+
+        browser.run("document.querySelector('#rows a').click()");
+        await(
+                "rows",
+                "durable state 1",
+                "snapshot 7",
+                "binary ff 41",
+                "event 50",
+                "Jun 2026",
+                EVIL_SHOWN + " m" + EVIL_SHOWN);
+        assertThat(browser.cutOff()).isEmpty();
+        browser.picture("records");
+        browser.run("document.querySelector('#rows button').click()");
+        await("value", "end of the state");
+        browser.press(Keys.ESCAPE);
+        assertEventsAreShownWithoutSnapshots();
+        browser.click("next");
+        await("found", "Page 2: 1 record.");
+        await("rows", "event 51");
+    }
+
+    /** Version 1 of the journal refuses ShowSnapshots, as this one refuses a query that it does not know. */
+    private static void assertEventsAreShownWithoutSnapshots() throws Exception {
+        browser.run("const real = fetch; fetch = (url, more) => real(url.replace('ShowSnapshots', 'Other'), more)");
+        browser.click("refresh");
+        await("note", "The snapshots cannot be read");
+        assertThat(browser.text("rows")).contains("durable state 1", "event 50").doesNotContain("snapshot 7");
+    }
+
+    private static void writeEntities(String id) throws Exception {
+        Waiting.await(
+                "the journal has version 2",
+                () -> nodes.get(1, "/api/v1/status", AS_ADMIN)
+                        .json()
+                        .findValuesAsText("played")
+                        .contains("2"));
+        submit(new Append(
+                0,
+                IntStream.rangeClosed(1, 51)
+                        .mapToObj(number -> entry(id, number, EVIL))
+                        .toList()));
+        submit(new PutState(entry(id, 1, "x".repeat(200) + "end of the state")));
+        submit(new SaveSnapshot(
+                new Header(id, 7, JUNE, 20, "", Optional.empty()), new AddPart(0, new byte[] {-1, 'A'})));
+        for (int number = 100; number < 150; number++) {
+            submit(new Append(0, List.of(entry("id-" + number, 1, ""))));
+        }
+    }
+
+    private static Entry entry(String id, long number, String data) {
+        Payload value = new Payload(20, "m", data.getBytes(UTF_8));
+        return new Entry(id, number, JUNE, "w", "", List.of(EVIL), Optional.of(value), Optional.empty());
+    }
+
+    private static void submit(Command<?> command) throws Exception {
+        JournalMachine.client(nodes.raft(1))
+                .submit(command)
+                .toCompletableFuture()
+                .get(1, TimeUnit.MINUTES);
+    }
+
+    @Test
+    void projectionsAreListedWithTheirStateAndLag() throws Exception {
+        open("#/projections", READER);
+        await("found", "There are no projections.");
+        assertThat(browser.element("to-projections").isDisplayed()).isFalse();
+
+        String reached = "{\"offset\": \"<b>42\", \"savedAt\": " + JUNE;
+        putProjection("a%2Fb%252F/<b>", reached + ", \"lag\": 65000}", false, "one");
+        putProjection("c/0", reached + ", \"lag\": null}", false, "two");
+        putProjection("c/1", "null", true, "one");
+        putProjection("c/2", reached + ", \"lag\": 0}", false, "gone");
+        put("kv/balsa-projections%2Fd%25", "null");
+        put("kv/balsa-projections%2Fe%2F0", EVIL);
+        put("kv/balsa-projection-instances%2Fone", "running");
+        put("kv/balsa-projection-instances%2Ftwo", "failing");
+
+        await("rows", "a/b%2F<b>running<b>42", "Jun 2026", "1 min 5 s", "c0failing", "–c1paused–––", "c2not running");
+        await("rows", "0 ms", "d%emptynot a projection", "e0not a projection");
+        Waiting.await("the link is shown", browser.element("to-projections")::isDisplayed);
+        browser.picture("projections");
+    }
+
+    private static void putProjection(String id, String reached, boolean paused, String owner) throws Exception {
+        String json = "{\"reached\": " + reached + ", \"paused\": " + paused + ", \"owner\": \"" + owner + "\"}";
+        put("kv/" + encoded("balsa-projections/" + id), json);
     }
 
     private static String openSession() throws Exception {
