@@ -105,7 +105,8 @@ final class DevelopmentNodeIT {
         assertThat(diagnosis.code())
                 .as(new String(diagnosis.out(), StandardCharsets.UTF_8))
                 .isZero();
-        assertThat(InProcessClient.run(home, "--cluster", "shop", "get", "greeting")
+        // The client waits for the two other nodes of the example until its time is up.
+        assertThat(InProcessClient.run(home, "--cluster", "shop", "--timeout", "15s", "get", "greeting")
                         .code())
                 .isEqualTo(7);
     }
