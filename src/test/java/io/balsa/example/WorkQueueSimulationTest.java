@@ -11,8 +11,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The simulation of the work queue that the manual shows. */
-@Tag("long")
+/**
+ * The simulation of the work queue that the manual shows. In CI, {@code WorkQueueTest} runs the same machine, and
+ * {@code EffectSimulationTest} simulates timers, waiters, events and {@code onReply}.
+ */
+@Tag("soak")
 final class WorkQueueSimulationTest {
     @Test
     void jobsAreFinishedTimeOutAndDie() {

@@ -15,10 +15,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Four processes with TLS move shards with large values, as {@code Admin} tells them. */
+/**
+ * Four processes with TLS move shards with large values, as {@code Admin} tells them. In CI, {@code SetClientSeedsTest}
+ * moves shards through {@code Admin}, {@code ShardedNodesIT} moves large values between processes, and {@code
+ * SharedSecretIT} has shards with TLS.
+ */
+@Tag("soak")
 final class ShardMovesOverTlsIT {
     private static final Duration WAIT = Duration.ofMinutes(3);
     private static final String LARGE = "x".repeat(900_000);

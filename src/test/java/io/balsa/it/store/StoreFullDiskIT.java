@@ -13,10 +13,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Another file takes all the room of a node's disk while the engine writes. */
+/**
+ * Another file takes all the room of a node's disk while the engine writes. In CI, {@code FaultyDiskTest} denies room
+ * to the real engine, {@code StateOnDiskTest} to a leader, and {@code FullDiskIT} fills the disk of a process.
+ */
+@Tag("soak")
 @Timing
 final class StoreFullDiskIT {
     /** The only process. It never leads, so the others keep a majority while it waits for room. */
