@@ -80,9 +80,11 @@ seeds() {
     step seeds-mistakes bin/sim.sh --seeds 2000 --profile mistakes
     step seeds-store bin/sim.sh --seeds 1000 --profile store
     step seeds-locks bin/sim.sh --seeds 1000 --profile locks
+    longer EvenSeedsTest sim.many=true
     longer EffectSeedsTest simulation.seeds=500
     longer DeadlineSeedsTest sim.deadlines=500
     longer ShardSeedsTest sim.shards=500
+    longer FormerReplicaTest,ShardMovesTest,ShardsTest sim.objects=false
     longer RedoSeedsTest sim.redo=5000
     longer DamagedTailSeedsTest sim.tails=500
     longer SetClientSeedsTest sim.sets=500

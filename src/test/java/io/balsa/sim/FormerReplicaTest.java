@@ -37,7 +37,8 @@ final class FormerReplicaTest {
     private static final Settings.Snapshots KEEPING_NO_LOG = new Settings.Snapshots(
             Long.MAX_VALUE, 1, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 1, 1024, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
 
-    private final ShardedCluster cluster = new ShardedCluster(1, 5, SET, Tuning.TIGHT.withSnapshots(KEEPING_NO_LOG));
+    private final ShardedCluster cluster =
+            new ShardedCluster(1, 5, SET, Tuning.TIGHT.withSnapshots(KEEPING_NO_LOG)).withOptionalEncoding();
     private final ShardOperator operator = new ShardOperator(cluster);
     private final List<ShardedNode> replicas =
             cluster.found().replicas().get(0).stream().map(cluster::node).toList();

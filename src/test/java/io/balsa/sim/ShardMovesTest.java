@@ -46,7 +46,7 @@ final class ShardMovesTest {
     private static final String MAIN = SimEnvironment.GROUP;
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
 
-    private final ShardedCluster cluster = new ShardedCluster(1, 6, SET);
+    private final ShardedCluster cluster = new ShardedCluster(1, 6, SET).withOptionalEncoding();
     private final ShardOperator operator = new ShardOperator(cluster);
     private final List<ShardedNode> replicas =
             cluster.found().replicas().get(0).stream().map(cluster::node).toList();

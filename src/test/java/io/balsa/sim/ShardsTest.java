@@ -30,7 +30,7 @@ final class ShardsTest {
     private static final String FIRST = SET.group(0);
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
 
-    private final ShardedCluster cluster = new ShardedCluster(1, 5, SET);
+    private final ShardedCluster cluster = new ShardedCluster(1, 5, SET).withOptionalEncoding();
     private final ShardOperator operator = new ShardOperator(cluster);
 
     private List<ShardedNode> foundFirstShard() {

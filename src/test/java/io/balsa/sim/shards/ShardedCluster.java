@@ -106,6 +106,17 @@ public final class ShardedCluster {
         return this;
     }
 
+    /**
+     * Passes messages without encoding them if {@code -Dsim.objects=true}, as in {@code .ci/beside}. That is faster,
+     * and the run takes the same course. {@code ShardSeedsTest} encodes the messages of every fourth seed in any case.
+     */
+    public ShardedCluster withOptionalEncoding() {
+        if (Boolean.getBoolean("sim.objects")) {
+            environment.network().passObjects();
+        }
+        return this;
+    }
+
     public SimEnvironment environment() {
         return environment;
     }
