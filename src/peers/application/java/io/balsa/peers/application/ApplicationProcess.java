@@ -70,8 +70,8 @@ final class ApplicationProcess implements Orders.Taker {
             case "fill" -> fill(first, Integer.parseInt(order[2]), Integer.parseInt(order[3]), order[4]);
             case "recover" ->
                 recover(first, Integer.parseInt(order[2]), order[3], Duration.ofMillis(Long.parseLong(order[4])));
-            case "byTag" -> catchUp(first, queries(CurrentEventsByTagQuery.class).currentEventsByTag(order[2], Offset.noOffset()));
-            case "bySlices" -> catchUp(first, queries(CurrentEventsBySliceQuery.class).currentEventsBySlices(order[2], 0, 1023, Offset.noOffset()));
+            case "byTag" -> catchUp(first, byTag(order[2]));
+            case "bySlices" -> catchUp(first, bySlices(order[2]));
             case "project" -> project(first, order[2]);
             case "follow" -> follow(first, Duration.ofMillis(Long.parseLong(order[2])));
             default -> openIdleQueries(first);
@@ -118,6 +118,14 @@ final class ApplicationProcess implements Orders.Taker {
         return Figures.line(times.after(System.nanoTime() - began));
     }
 
+    private Source<?, ?> byTag(String tag) {
+        return queries(CurrentEventsByTagQuery.class).currentEventsByTag(tag, Offset.noOffset());
+    }
+
+    private Source<?, ?> bySlices(String type) {
+        return queries(CurrentEventsBySliceQuery.class).currentEventsBySlices(type, 0, 1023, Offset.noOffset());
+    }
+
     /** Reads so many events, and measures the time from each one to the next. */
     private String catchUp(int events, Source<?, ?> query) {
         Intervals times = new Intervals();
@@ -134,7 +142,8 @@ final class ApplicationProcess implements Orders.Taker {
                     times.next();
                     saved.release();
                 }));
-        ActorRef<ProjectionBehavior.Command> running = Adapter.spawnAnonymous(system, ProjectionBehavior.create(projection));
+        ActorRef<ProjectionBehavior.Command> running =
+                Adapter.spawnAnonymous(system, ProjectionBehavior.create(projection));
         if (!saved.tryAcquire(events, Child.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new TimeoutException(saved.availablePermits() + " of " + events + " events were projected");
         }

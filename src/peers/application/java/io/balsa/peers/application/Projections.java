@@ -60,7 +60,8 @@ final class Projections {
             });
         }
         createTables(system);
-        BiConsumer<Session, EventEnvelope<Event>> counting = (session, event) -> count(session, name + event.persistenceId());
+        BiConsumer<Session, EventEnvelope<Event>> counting =
+                (session, event) -> count(session, name + event.persistenceId());
         return JdbcProjection.exactlyOnce(
                 id,
                 events,
