@@ -2,6 +2,7 @@ package io.balsa.persistence;
 
 import static io.balsa.persistence.Stages.join;
 
+import java.util.UUID;
 import io.balsa.persistence.machine.Entry;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
@@ -46,7 +47,7 @@ final class EntityCopy implements OtherJournal.Parts {
         String digest = original.text();
         if (!digest.equals(digestOfCopy())) {
             throw new IllegalStateException("the copy differs from the original, so one of them has changed since an"
-                    + " earlier attempt: stop all entities, and import into an empty journal");
+                    + " earlier attempt: stop all entities, discard the import, and run it again");
         }
         join(client.submit(new EndCopy(id, digest)));
     }
@@ -87,9 +88,10 @@ final class EntityCopy implements OtherJournal.Parts {
     }
 
     private void send(Kind kind, List<Stored> entries) {
-        if (!join(client.submit(new CopyEntries(kind, entries)))) {
+        if (!join(client.submit(new CopyEntries(kind, entries, UUID.randomUUID().toString())))) {
             throw new IllegalStateException(
-                    "an actor or a second import has written it meanwhile: stop that, and run the import again");
+                    "an actor or a second import has written it meanwhile, or another entity"
+ + " has one of its offsets: remove the cause, and run the import again");
         }
     }
 

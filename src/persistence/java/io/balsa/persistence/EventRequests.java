@@ -76,7 +76,8 @@ final class EventRequests {
                 () -> turns.take(
                         id,
                         () -> client.read(new Recover(criteria)).thenApply(both -> {
-                            afterSnapshot.put(id, both.after(), both.events());
+                            afterSnapshot.drop(id);
+both.events().ifPresent(page -> afterSnapshot.put(id, both.after(), page));
                             return both.snapshot();
                         })),
                 () -> client.read(new FindSnapshot(criteria)));
@@ -86,6 +87,10 @@ final class EventRequests {
     CompletionStage<Long> highest(String persistenceId, long after) {
         return turns.take(persistenceId, () -> first(afterSnapshot, persistenceId, after, Long.MAX_VALUE))
                 .thenApply(page -> {
+                    if (page.isErased()) {
+                        throw new IllegalStateException(persistenceId + " was erased after its snapshot " + after
+                                + ": recover it again. If another plug-in has that snapshot, delete it there");
+                    }
                     generation.compareAndSet(HistoryRequests.ANY_GENERATION, page.generation());
                     forReplay.drop(persistenceId);
                     if (page.newest() > 0) {
@@ -115,7 +120,7 @@ final class EventRequests {
     private CompletionStage<Rows> rowsOf(Entries page, ReadEntity read) {
         List<byte[]> rows = page.items().stream().map(EventRow::bytesOf).toList();
         return client.read(new ReadHighest(read.persistenceId()))
-                .thenApply(highest -> new Rows(rows, page.reached(), page.newest(), highest.generation()));
+                .thenApply(highest -> new Rows(rows, page.reached(), page.newest(), highest.generation(), false));
     }
 
     private <T> CompletionStage<T> either(Supplier<CompletionStage<T>> newest, Supplier<CompletionStage<T>> first) {

@@ -58,7 +58,7 @@ final class ImportRun {
         forEach(ids, "Compared", this::compare);
         long newest = join(client.submit(new EndImport(ids.size())))
                 .orElseThrow(() -> new IllegalStateException("an earlier attempt has copied entities that the other"
-                        + " journal does not have: repeat that attempt, or import into an empty journal"));
+                        + " journal does not have: call JournalImport.discard, and run the import again"));
         log.info(
                 "Imported {} entities, which equal their originals, as the journal's {} import",
                 ids.size(),
@@ -69,7 +69,8 @@ final class ImportRun {
     private void copy(String id) {
         Copied before = join(client.submit(new BeginCopy(id)))
                 .orElseThrow(() -> new IllegalStateException("it has already run on Balsa, or was erased there: import"
-                        + " into an empty journal, before the application starts"));
+                        + " into an empty journal, before the application starts. If JournalImport.discard was"
+                        + " interrupted, call it again"));
         if (before.digest().isEmpty()) {
             new EntityCopy(client, snapshots, id, before, events).from(other);
         }
@@ -80,7 +81,7 @@ final class ImportRun {
         other.read(id, original);
         if (!join(client.read(new ReadCopied(id))).flatMap(Copied::digest).equals(Optional.of(original.text()))) {
             throw new IllegalStateException("it has changed in the other journal since it was copied: stop the"
-                    + " application that writes there, and import into an empty journal");
+                    + " application that writes there. Discard an unfinished first import, and run it again");
         }
     }
 

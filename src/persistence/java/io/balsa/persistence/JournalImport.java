@@ -1,5 +1,7 @@
 package io.balsa.persistence;
 
+import org.apache.pekko.Done;
+import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import com.typesafe.config.Config;
 import java.util.Optional;
 import java.util.Set;
@@ -31,13 +33,11 @@ public final class JournalImport {
      * with those that they have stored.
      *
      * @return the offset after which new events follow
-     * @throws IllegalArgumentException when the program lacks the plug-in
      */
     public static CompletionStage<Offset> fromJdbc(ClassicActorSystemProvider system) {
         ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
-        Config journal = section(classic.settings().config(), "jdbc-journal");
-        Config snapshots = section(classic.settings().config(), "jdbc-snapshot-store");
-        return start(classic, () -> new JdbcJournal(classic, journal, Optional.of(snapshots)));
+        Config config = classic.settings().config();
+        return start(classic, () -> new JdbcJournal(classic, section(config, "jdbc-journal"), Optional.of(section(config, "jdbc-snapshot-store"))));
     }
 
     /**
@@ -72,6 +72,21 @@ public final class JournalImport {
             Source<String, NotUsed> moreIds) {
         ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
         return start(classic, () -> new QueriedJournal(classic, readJournal, snapshotStore, tagger, moreIds));
+    }
+
+    /**
+     * Removes all that an unfinished first import has copied, so that the journal is empty and open again. It does
+     * nothing to any other journal.
+     */
+    public static CompletionStage<Done> discard(ClassicActorSystemProvider system) {
+        JournalClient client = JournalClient.of(system);
+        return Stages.unwrapped(new Payloads(system.classicSystem()).apart(() -> {
+            boolean isEmpty = false;
+            while (!isEmpty) {
+                isEmpty = Stages.join(client.submit(new DiscardImport()));
+            }
+            return Done.done();
+        }));
     }
 
     private static CompletionStage<Offset> start(ExtendedActorSystem system, Supplier<OtherJournal> journal) {

@@ -1,5 +1,6 @@
 package io.balsa.persistence;
 
+import io.balsa.persistence.machine.HistoryRequests.Page;
 import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.Rows;
 import java.time.Duration;
@@ -9,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The pages of a replay. The first one shows how many events fit into a page, so the following ones are asked for by
- * their numbers, while the actor still gets the one before.
+ * The pages of a replay. Each one shows how many events fit into a page, so the following ones are asked for by their
+ * numbers, while the actor still gets the one before.
  */
 final class ReplayPages {
     private static final int AHEAD = 3;
@@ -19,7 +20,6 @@ final class ReplayPages {
     private final String persistenceId;
     private final Deque<Asked> asked = new ArrayDeque<>();
     private long end;
-    private long perPage = 1;
 
     /** The number after which the next range begins; negative until the first page has come. */
     private long askedThrough = -1;
@@ -48,17 +48,21 @@ final class ReplayPages {
         } else if (page.reached() < Math.min(range.through(), end)) {
             asked.addFirst(ask(page.reached(), range.through()));
         }
-        if (page.items().isEmpty()) {
-            perPage = Long.MAX_VALUE; // it has met a gap in the numbers, which may be of any length
-        } else if (page.reached() < range.through()) {
-            perPage = page.items().size();
-        }
+        long count = fittingCount(page.items());
         while (asked.size() < AHEAD && askedThrough < end) {
             long after = askedThrough;
-            askedThrough += Math.min(perPage, end - after);
+            askedThrough += Math.min(count, end - after);
             asked.add(ask(after, askedThrough));
         }
         return page.items();
+    }
+
+    /** Returns how many such events a page holds. An empty page has met a gap, which may be of any length. */
+    static long fittingCount(List<byte[]> rows) {
+        long bytes = rows.stream().mapToLong(row -> row.length).sum();
+        return rows.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.clamp(rows.size() * (long) Page.MOST_BYTES / bytes, 1, Page.MOST_ROWS);
     }
 
     private Asked ask(long after, long through) {

@@ -135,6 +135,16 @@ final class JournalImportTest {
     }
 
     @Test
+    void aFailedImportCanBeDiscarded() {
+        old("ann").persist("fits", new byte[2 << 20]);
+        assertThatThrownBy(() -> join(copy())).hasMessageContainingAll("cannot import ann", "raft.max-command-size");
+
+        join(JournalImport.discard(system));
+
+        assertThat(ClassicEntity.recover(system, "ann").recovered().lastSequenceNr()).isZero();
+    }
+
+    @Test
     void refusesWhatItWouldCopyWrongly() {
         assertThatThrownBy(() -> join(JournalImport.run(system, "old.query", "misspelt", _ -> Set.of())))
                 .hasMessageContaining("misspelt");

@@ -3,6 +3,9 @@ package io.balsa.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.persistence.machine.JournalMachine;
+import io.balsa.persistence.machine.Inspection.Erase;
+import io.balsa.pekko.Balsa;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.persistence.ClassicEntity.Failed;
@@ -96,6 +99,15 @@ final class JournalPluginTest {
         writer.persist("two");
 
         assertThat(Waiting.join(requests.highest("overtaken", 0))).isEqualTo(2);
+    }
+
+    @Test
+    void aRecoveryFailsIfItsSnapshotWasErasedMeanwhile() {
+        entity("erased").persist("secret");
+        Waiting.join(JournalMachine.client(Balsa.get(system)).submit(new Erase("erased")));
+
+        assertThatThrownBy(() -> Waiting.join(JournalClient.of(system).events().highest("erased", 1)))
+                .hasMessageContaining("was erased after its snapshot 1");
     }
 
     @Test

@@ -16,6 +16,16 @@ import java.util.stream.Stream;
  */
 record BothLayouts(Layout older, Layout newer, ToLongFunction<StoreView> boundary) implements Layout {
     @Override
+    public boolean accepts(Entry entry) {
+        return newer.accepts(entry);
+    }
+
+    @Override
+    public boolean collides(StoreView view, Stored kept) {
+        return newer.collides(view, kept);
+    }
+
+    @Override
     public void add(Store store, List<Stored> added) {
         newer.add(store, added);
     }

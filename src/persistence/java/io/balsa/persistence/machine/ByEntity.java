@@ -37,6 +37,18 @@ final class ByEntity implements Layout {
     }
 
     @Override
+    public boolean accepts(Entry entry) {
+        return entry.hasFewTags();
+    }
+
+    @Override
+    public boolean collides(StoreView view, Stored kept) {
+        Map<Listed, List<Reference>> rows = new LinkedHashMap<>();
+        list(new EventRow(kept.offset(), kept), rows);
+        return rows.keySet().stream().anyMatch(key -> index.get(view, key).isPresent());
+    }
+
+    @Override
     public void add(Store store, List<Stored> added) {
         Map<Listed, List<Reference>> rows = new LinkedHashMap<>();
         for (int at = 0; at < added.size(); at++) {

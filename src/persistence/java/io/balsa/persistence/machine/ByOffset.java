@@ -28,6 +28,11 @@ final class ByOffset implements Layout {
     }
 
     @Override
+    public boolean collides(StoreView view, Stored kept) {
+        return entries.get(view, kept.offset()).isPresent();
+    }
+
+    @Override
     public void add(Store store, List<Stored> added) {
         for (Stored stored : added) {
             Entry entry = stored.entry();

@@ -57,7 +57,8 @@ final class EntityLog {
         List<Written> replies = new ArrayList<>();
         for (Write write : writes) {
             Head head = head(store, write.persistenceId());
-            boolean follows = allowsGap ? head.highest() <= write.after() : head.highest() == write.after();
+            boolean follows = (allowsGap ? head.highest() <= write.after() : head.highest() == write.after())
+                    && write.events().stream().allMatch(layout::accepts);
             if (follows) {
                 before.put(write.persistenceId(), head);
                 accepted.addAll(write.events());
@@ -89,14 +90,25 @@ final class EntityLog {
         return new Written(true, highest);
     }
 
+    /** Returns whether an entry of another journal can be stored, with its offset if that is kept. */
+    boolean takes(StoreView view, Stored original, boolean keepsOffset) {
+        return layout.accepts(original.entry())
+                && !(keepsOffset && (layout.collides(view, original) || ids.get(view, original.offset()).isPresent()));
+    }
+
     /** Gives entries the next offsets. */
     List<Stored> numbered(Store store, List<Entry> entries) {
-        long offset = entries.isEmpty() ? 0 : offsets.reserve(store, entries.getFirst(), entries.size());
+        long offset = entries.isEmpty() ? 0 : offsets.reserve(store, () -> seedOf(entries.getFirst()), entries.size());
         List<Stored> numbered = new ArrayList<>();
         for (Entry entry : entries) {
             numbered.add(new Stored(++offset, entry));
         }
         return numbered;
+    }
+
+    /** The id of a writer is random, and a durable state has at least its time. */
+    private static String seedOf(Entry first) {
+        return first.writer() + first.timestamp() + first.persistenceId();
     }
 
     /** Stores entries, of which those of one entity are together, after the heads that their entities have. */
@@ -172,7 +184,7 @@ final class EntityLog {
         return new Entries(page.rows(), reached, head.highest());
     }
 
-    Rows read(StoreView view, ReadEvents read) {
+    Rows read(StoreView view, ReadEvents read, boolean isErased) {
         Head head = head(view, read.persistenceId());
         long after = Math.max(read.after(), head.deleted());
         long through = Math.min(read.through(), head.highest());
@@ -180,7 +192,7 @@ final class EntityLog {
                 after < through ? layout.rowsOf(view, read.persistenceId(), after, through) : Stream.empty();
         FirstRows<byte[]> page = FirstRows.of(rows.iterator(), row -> row.length);
         long reached = page.reached(row -> numberOf(EventRow.of(row).stored()), Math.max(read.after(), through));
-        return new Rows(page.rows(), reached, head.highest(), view.generation());
+        return new Rows(page.rows(), reached, head.highest(), view.generation(), isErased);
     }
 
     boolean hasNews(StoreView view, String persistenceId, long after) {
@@ -188,9 +200,9 @@ final class EntityLog {
     }
 
     Entries read(StoreView view, ReadIndex read) {
-        Optional<Long> beforeGap = offsets.beforeGapWith(view, read.after());
-        if (beforeGap.isPresent()) {
-            return new Entries(List.of(), read.after(), beforeGap.get());
+        Optional<Long> beforeForeign = offsets.lastBeforeForeign(view, read.after());
+        if (beforeForeign.isPresent()) {
+            return new Entries(List.of(), read.after(), beforeForeign.get());
         }
         FirstRows<Candidate> page = FirstRows.of(
                 candidates(layout.indexed(view, read).iterator(), read),

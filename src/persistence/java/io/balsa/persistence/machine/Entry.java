@@ -27,6 +27,7 @@ public record Entry(
     public static final int SLICES = 1024;
 
     private static final int FIXED_BYTES = 48;
+    private static final int MOST_GROWTH = 32;
 
     /** An object of the application, as one of its Pekko serializers has written it. Data folders store this name. */
     public record Payload(int serializer, String manifest, byte[] bytes) {
@@ -69,16 +70,26 @@ public record Entry(
                 + metadata.map(Payload::size).orElse(0);
     }
 
+    /** The index has the persistence id once for each tag. */
+    boolean hasFewTags() {
+        return (long) tags.size() * persistenceId.length() <= MOST_GROWTH * (long) size();
+    }
+
     /**
      * Returns this entry.
      *
-     * @throws IllegalArgumentException when its id, a tag or a manifest is too long to be stored
+     * @throws IllegalArgumentException when its id, a tag or a manifest is too long to be stored, or it has too many
+     *     tags for its id
      */
     public Entry withFittingTexts() {
         List.of(persistenceId, manifest).forEach(Components::fitting);
         tags.forEach(Components::fitting);
         value.map(Payload::manifest).ifPresent(Components::fitting);
         metadata.map(Payload::manifest).ifPresent(Components::fitting);
+        if (!hasFewTags()) {
+            throw new IllegalArgumentException("an event has " + tags.size() + " tags and a persistence id of "
+                    + persistenceId.length() + " characters, which the index repeats for each: use fewer tags");
+        }
         return this;
     }
 

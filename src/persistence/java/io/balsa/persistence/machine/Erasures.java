@@ -1,5 +1,6 @@
 package io.balsa.persistence.machine;
 
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.persistence.machine.EntityLog.Head;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
@@ -27,11 +28,11 @@ import java.util.Optional;
  */
 final class Erasures {
     /** Keeps the number of an erasure from overflowing. */
-    private static final long LAST = Long.MAX_VALUE - 1;
+    private static final long LAST = Long.MAX_VALUE - 2;
 
     private static final Duration PAUSE = Duration.ofMillis(1);
 
-    /** The sequence number of each entity's last erasure. No snapshot below it is found or saved. */
+    /** The sequence number of each entity's last erasure. No snapshot up to it is found or saved. */
     private final Table<String, Long> erased;
 
     private final EntityLog events;
@@ -39,7 +40,7 @@ final class Erasures {
     private final SnapshotTables snapshots;
 
     /**
-     * The timer that removes the events above {@code after}, and all snapshots, below the erasure's number.
+     * The timer that removes the events above {@code after}, and all snapshots, up to the erasure's number.
      *
      * @param erasure the log index of the command
      */
@@ -62,7 +63,7 @@ final class Erasures {
         if (!hasHistory) {
             return effect;
         }
-        long number = Math.clamp(snapshot.orElse(0L), Math.min(head.highest(), LAST), LAST) + 1;
+        long number = Math.max(head.highest(), Math.min(Math.max(head.highest(), snapshot.orElse(0L)), LAST) + 1);
         Entry skipped = Entry.deletion(erase.id(), number, origin.index());
         events.skip(store, events.numbered(store, List.of(skipped)).getFirst());
         erased.put(store, erase.id(), number);
@@ -86,7 +87,7 @@ final class Erasures {
     private <R> Effect<Object, R> step(Store store, Remains remains, Effect<Object, R> effect) {
         String id = remains.persistenceId();
         long reached = events.removeFirst(store, id, remains.after(), remains.through());
-        Criteria old = Criteria.through(id, remains.through() - 1);
+        Criteria old = Criteria.through(id, remains.through());
         Effect<Object, R> removing = snapshots.deleteFirst(store, old, effect);
         if (reached == remains.through()
                 && snapshots.newestFirst(store, old).findAny().isEmpty()) {
@@ -100,17 +101,24 @@ final class Erasures {
         return snapshots.find(view, new FindSnapshot(visible(view, criteria)));
     }
 
+    /** Returns whether a reader has a state or events from before an erasure. */
+    boolean covers(StoreView view, ReadEvents read) {
+        return read.after() > 0 && read.after() < erased.get(view, read.persistenceId()).orElse(0L);
+    }
+
     Criteria visible(StoreView view, Criteria all) {
         return erased.get(view, all.persistenceId())
-                .filter(number -> number > all.minNumber())
-                .map(all::from)
+                .filter(number -> number >= all.minNumber())
+                .map(number -> all.from(Math.min(number, LAST + 1) + 1))
                 .orElse(all);
     }
 
     Effect<Object, Optional<Long>> saveUnlessErased(Store store, SaveSnapshot save, Origin origin) {
         Header header = save.header();
+        long highest = events.head(store, header.persistenceId()).highest();
+        // An actor with the old state has written nothing since, but may have skipped numbers of rejected events.
         if (erased.get(store, header.persistenceId())
-                .filter(number -> header.sequenceNr() < number)
+                .filter(number -> Math.min(header.sequenceNr(), highest) <= number)
                 .isEmpty()) {
             return snapshots.save(store, save, origin);
         }

@@ -1,5 +1,6 @@
 package io.balsa.persistence.machine;
 
+import io.balsa.persistence.machine.HistoryRequests.Page;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -12,18 +13,13 @@ import java.util.function.ToLongFunction;
  * @param isAll whether no row follows
  */
 record FirstRows<T>(List<T> rows, boolean isAll) {
-    private static final int MOST_ROWS = 1000;
-
-    /** Unless a single row is larger. */
-    private static final int MOST_BYTES = 256 * 1024;
-
     static <T> FirstRows<T> of(Iterator<T> scan, ToIntFunction<T> size) {
         List<T> rows = new ArrayList<>();
         long bytes = 0;
         while (scan.hasNext()) {
             T next = scan.next();
             bytes += size.applyAsInt(next);
-            if (rows.size() == MOST_ROWS || (bytes > MOST_BYTES && !rows.isEmpty())) {
+            if (rows.size() == Page.MOST_ROWS || (bytes > Page.MOST_BYTES && !rows.isEmpty())) {
                 return new FirstRows<>(rows, false);
             }
             rows.add(next);

@@ -1,5 +1,6 @@
 package io.balsa.persistence.machine;
 
+import io.balsa.persistence.machine.HistoryRequests.Deleted;
 import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Highest;
@@ -37,7 +38,7 @@ record Histories(EntityLog events, EntityLog states, Predicate<StoreView> isClos
 
     DiskHandlers addedTo(DiskHandlers handlers) {
         return handlers.onCommand(Append.class, this::appendOne)
-                .onCommand(DeleteEvents.class, events::delete)
+                .onCommand(DeleteEvents.class, this::delete)
                 .onCommand(PutState.class, this::put)
                 .onQuery(ReadHighest.class, this::highest)
                 .onQuery(ReadEntity.class, (view, read) -> of(read.kind()).read(open(view), read))
@@ -61,6 +62,11 @@ record Histories(EntityLog events, EntityLog states, Predicate<StoreView> isClos
         return isClosed.test(store)
                 ? Collections.nCopies(writes.size(), Written.CLOSED)
                 : events.append(store, generation, writes);
+    }
+
+    /** No entity runs while the journal is closed, and its tables may be in the middle of their removal. */
+    private Deleted delete(Store store, DeleteEvents delete) {
+        return isClosed.test(store) ? new Deleted(true, 0) : events.delete(store, delete);
     }
 
     private Written put(Store store, PutState put) {

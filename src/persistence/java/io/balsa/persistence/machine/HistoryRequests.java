@@ -19,7 +19,7 @@ public final class HistoryRequests {
 
     /** Why a closed journal refuses a request. */
     public static final String IMPORT_IS_OPEN =
-            "an import into this journal is unfinished: run it to its end before the application starts";
+            "an import into this journal is unfinished: run it to its end, or discard it, before the application starts";
 
     private HistoryRequests() {}
 
@@ -111,6 +111,12 @@ public final class HistoryRequests {
 
     /** The beginning of a range of sequence numbers or offsets. It may have no items although more follow. */
     public interface Page<T> {
+        /** The most rows that a page examines. */
+        int MOST_ROWS = 1000;
+
+        /** The most bytes of its items, unless a single one is larger. */
+        int MOST_BYTES = 256 * 1024;
+
         List<T> items();
 
         /** Returns the position after which the next page begins. */
@@ -123,8 +129,12 @@ public final class HistoryRequests {
     /** A page of entries. */
     public record Entries(List<Stored> items, long reached, long newest) implements Page<Stored> {}
 
-    /** A page of events, each as the bytes of an {@link EventRow}. */
-    public record Rows(List<byte[]> items, long reached, long newest, long generation) implements Page<byte[]> {}
+    /**
+     * A page of events, each as the bytes of an {@link EventRow}.
+     *
+     * @param isErased whether the event before the page belongs to a history that was erased
+     */
+    public record Rows(List<byte[]> items, long reached, long newest, long generation, boolean isErased) implements Page<byte[]> {}
 
     /** A page of persistence ids. */
     public record Ids(List<String> items, long reached, long newest) implements Page<String> {}

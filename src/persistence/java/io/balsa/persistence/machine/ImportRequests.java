@@ -1,5 +1,6 @@
 package io.balsa.persistence.machine;
 
+import java.util.Set;
 import io.balsa.InternalApi;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
@@ -30,6 +31,9 @@ public final class ImportRequests {
      */
     public record EndImport(long entities) implements Command<Optional<Long>> {}
 
+    /** Removes a part of what an unfinished first import has copied. The reply says whether that has been all. */
+    public record DiscardImport() implements Command<Boolean> {}
+
     /** Asks whether the journal is closed, because the refusal of a query does not tell its cause. */
     public record IsClosed() implements Query<Boolean> {}
 
@@ -45,9 +49,11 @@ public final class ImportRequests {
 
     /**
      * Adds to a copy, unless something else has written the entity. An event without a value is a deleted one, whose
-     * number stays taken.
+     * number stays taken. It is refused too if an offset is taken.
+     *
+     * @param attempt a random text, so that two copies of one journal get different new offsets
      */
-    public record CopyEntries(Kind kind, List<Stored> entries) implements Command<Boolean> {
+    public record CopyEntries(Kind kind, List<Stored> entries, String attempt) implements Command<Boolean> {
         public CopyEntries {
             HistoryRequests.requireRising(entries.stream().map(Stored::entry).toList());
             for (Stored stored : entries) {
@@ -55,6 +61,8 @@ public final class ImportRequests {
                         stored.offset() >= 0 && stored.offset() < Offsets.LOWEST_BASE,
                         "an offset of another journal must be between 0 and 2 to the 49th");
             }
+            List<Long> kept = entries.stream().map(Stored::offset).filter(offset -> offset != NO_OFFSET).toList();
+            HistoryRequests.require(Set.copyOf(kept).size() == kept.size(), "two events have one offset");
             HistoryRequests.require(kind == Kind.EVENTS || entries.size() == 1, "an entity has one durable state");
         }
     }

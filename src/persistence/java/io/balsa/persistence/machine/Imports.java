@@ -1,5 +1,6 @@
 package io.balsa.persistence.machine;
 
+import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import io.balsa.persistence.machine.EntityLog.Head;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
 import io.balsa.persistence.machine.ImportRequests.BeginCopy;
@@ -27,6 +28,9 @@ import java.util.Optional;
 final class Imports {
     private static final String OPEN = "open";
 
+    /** Stands for the number of copies while they are being removed. */
+    private static final long DISCARDING = -1;
+
     private final Table<String, Copied> copies;
 
     /** Has the row {@link #OPEN}, with the number of copies, while the journal's first import is unfinished. */
@@ -47,6 +51,7 @@ final class Imports {
     DiskHandlers addedTo(DiskHandlers handlers) {
         return handlers.onCommand(BeginImport.class, (store, _) -> begin(store))
                 .onCommand(EndImport.class, this::end)
+                .onCommand(DiscardImport.class, (store, _) -> discard(store))
                 .onCommand(BeginCopy.class, (store, begin) -> beginCopy(store, begin.persistenceId()))
                 .onCommand(CopyEntries.class, this::copy)
                 .onCommand(EndCopy.class, this::endCopy)
@@ -63,14 +68,33 @@ final class Imports {
         if (!isOpen(store)
                 && events.offsets().isUnused(store)
                 && states.offsets().isUnused(store)
+                && snapshots.isEmpty(store)
                 && copies.scan(store).keys().findAny().isEmpty()) {
             first.put(store, OPEN, 0L);
         }
         return isOpen(store);
     }
 
+    private boolean isDiscarding(StoreView view) {
+        return first.get(view, OPEN).equals(Optional.of(DISCARDING));
+    }
+
+    /** The journal was empty before its first import, so all keys go. */
+    private boolean discard(Store store) {
+        if (!isOpen(store)) {
+            return true;
+        }
+        first.delete(store, OPEN);
+        FirstRows<StoreView.Entry> step = FirstRows.of(store.withPrefix(new byte[0]).iterator(), row -> row.value().length);
+        step.rows().forEach(row -> store.delete(row.key()));
+        if (!step.isAll()) {
+            first.put(store, OPEN, DISCARDING);
+        }
+        return step.isAll();
+    }
+
     private Optional<Long> end(Store store, EndImport end) {
-        if (first.get(store, OPEN).filter(count -> count != end.entities()).isPresent()) {
+        if (isDiscarding(store) || first.get(store, OPEN).filter(count -> count != end.entities()).isPresent()) {
             return Optional.empty();
         }
         first.delete(store, OPEN);
@@ -79,7 +103,9 @@ final class Imports {
 
     private Optional<Copied> beginCopy(Store store, String id) {
         Optional<Copied> known = copies.get(store, id);
-        if (known.isPresent()) {
+        if (isDiscarding(store)) {
+            return Optional.empty();
+        } else if (known.isPresent()) {
             return known.filter(copy -> copy.digest().isPresent() || copy.equals(unfinished(store, id)));
         }
         Copied copy = unfinished(store, id);
@@ -104,29 +130,34 @@ final class Imports {
         EntityLog history = of(copy.kind());
         long highest = history.head(store, id).highest();
         boolean follows = copy.kind() == Kind.EVENTS ? entry.sequenceNr() > highest : highest == 0;
-        if (!follows || !copies.get(store, id).equals(Optional.of(unfinished(store, id)))) {
+        boolean fits = copy.entries().stream().allMatch(one -> history.takes(store, one, keepsOffset(store, one)));
+        if (!follows || !fits || isDiscarding(store) || !copies.get(store, id).equals(Optional.of(unfinished(store, id)))) {
             return false;
         }
-        copy.entries().forEach(stored -> add(store, copy.kind(), stored));
+        copy.entries().forEach(stored -> add(store, copy, stored));
         copies.put(store, id, unfinished(store, id));
         return true;
     }
 
+    private boolean keepsOffset(StoreView view, Stored original) {
+        return original.offset() != ImportRequests.NO_OFFSET && isOpen(view);
+    }
+
     /** Each entry forms its own group, because those of other entities may get the offsets in between. */
-    private void add(Store store, Kind kind, Stored original) {
-        EntityLog history = of(kind);
+    private void add(Store store, CopyEntries copy, Stored original) {
+        EntityLog history = of(copy.kind());
         Entry entry = original.entry();
         Stored stored = original;
-        if (original.offset() != ImportRequests.NO_OFFSET && isOpen(store)) {
+        if (keepsOffset(store, original)) {
             history.offsets().keep(store, original.offset());
         } else {
-            stored = history.numbered(store, List.of(entry)).getFirst();
+            stored = new Stored(history.offsets().reserve(store, copy::attempt, 1) + 1, entry);
         }
         if (entry.value().isEmpty()) {
             history.skip(store, stored);
         } else {
             Head head = history.head(store, entry.persistenceId());
-            Head before = kind == Kind.EVENTS ? head : new Head(0, entry.sequenceNr() - 1);
+            Head before = copy.kind() == Kind.EVENTS ? head : new Head(0, entry.sequenceNr() - 1);
             history.add(store, Map.of(entry.persistenceId(), before), List.of(stored));
         }
     }

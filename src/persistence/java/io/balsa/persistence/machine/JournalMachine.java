@@ -1,5 +1,7 @@
 package io.balsa.persistence.machine;
 
+import io.balsa.persistence.machine.HistoryRequests.Rows;
+import io.balsa.persistence.machine.HistoryRequests.Page;
 import io.balsa.InternalApi;
 import io.balsa.client.ConnectionSource;
 import io.balsa.machine.SessionMachine.Origin;
@@ -70,7 +72,7 @@ public final class JournalMachine extends NextDiskVersion implements VersionedBy
     protected DiskHandlers handlers() {
         return imports.addedTo(histories.addedTo(newHandlers()))
                 .onCommand(AppendAll.class, (store, all) -> histories.append(store, all.generation(), all.writes()))
-                .onQuery(ReadEvents.class, (view, read) -> events.read(histories.open(view), read))
+                .onQuery(ReadEvents.class, (view, read) -> events.read(histories.open(view), read, erasures.covers(view, read)))
                 .readyWhen(ReadEvents.class, (view, read) -> events.hasNews(view, read.persistenceId(), read.after()))
                 .onQuery(Recover.class, this::recover)
                 .onCommandWithEffect(Erase.class, this::erase)
@@ -90,6 +92,9 @@ public final class JournalMachine extends NextDiskVersion implements VersionedBy
         Optional<Found> snapshot = erasures.find(histories.open(view), recover.criteria());
         long after = snapshot.map(found -> found.saved().header().sequenceNr()).orElse(0L);
         ReadEvents rest = new ReadEvents(recover.criteria().persistenceId(), after, Long.MAX_VALUE);
-        return new SnapshotAndEvents(snapshot, after, events.read(view, rest));
+        Rows page = events.read(view, rest, false);
+        // An event that fills an answer by itself does not fit beside a snapshot.
+        boolean fits = page.items().stream().allMatch(row -> row.length <= Page.MOST_BYTES);
+        return new SnapshotAndEvents(snapshot, after, Optional.of(page).filter(_ -> fits));
     }
 }

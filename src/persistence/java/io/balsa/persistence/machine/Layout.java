@@ -14,6 +14,14 @@ interface Layout {
     /** An entry in an index. A query reads it only if it wants the slice. */
     record Indexed(long offset, int slice, Supplier<Stored> entry) {}
 
+    /** Returns whether the indexes of this entry stay in proportion to it. */
+    default boolean accepts(Entry entry) {
+        return true;
+    }
+
+    /** Returns whether an entry with a kept offset would replace a row of another. */
+    boolean collides(StoreView view, Stored kept);
+
     /** Stores entries whose offsets rise, and between which no other entry will lie. */
     void add(Store store, List<Stored> added);
 

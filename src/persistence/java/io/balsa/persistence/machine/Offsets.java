@@ -2,6 +2,7 @@ package io.balsa.persistence.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.function.Supplier;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
 import io.balsa.typed.Table;
@@ -18,6 +19,9 @@ import java.util.UUID;
 final class Offsets {
     /** Bases lie between this and its double: above the sequences of databases, and below the dates of generations. */
     static final long LOWEST_BASE = 1L << 49;
+
+    /** No journal counts further than this from its base. */
+    private static final long LONGEST_RUN = 1L << 40;
 
     private static final String NEWEST = "newest";
     private static final String BEFORE_GAP = "before-gap";
@@ -38,22 +42,24 @@ final class Offsets {
         return counters.get(view, NEWEST).isEmpty();
     }
 
-    /** Reserves the offsets of a write, and returns the one before the first. */
-    long reserve(Store store, Entry first, int count) {
+    /**
+     * Reserves the offsets of a write, and returns the one before the first.
+     *
+     * @param seed returns a text that differs between journals, because a handler has no randomness of its own
+     */
+    long reserve(Store store, Supplier<String> seed, int count) {
         long before = newest(store);
         if (store.version() > 1 && counters.get(store, BASE).isEmpty()) {
             counters.put(store, BEFORE_GAP, before);
-            before = Math.max(before, baseFrom(first));
+            before = Math.max(before, baseFrom(seed.get()));
             counters.put(store, BASE, before);
         }
         counters.put(store, NEWEST, before + count);
         return before;
     }
 
-    /** A handler has no randomness of its own, but the writer's id and time differ between journals. */
-    private static long baseFrom(Entry first) {
-        byte[] seed = (first.writer() + first.timestamp() + first.persistenceId()).getBytes(UTF_8);
-        return LOWEST_BASE + (UUID.nameUUIDFromBytes(seed).getLeastSignificantBits() & (LOWEST_BASE - 1));
+    private static long baseFrom(String seed) {
+        return LOWEST_BASE + (UUID.nameUUIDFromBytes(seed.getBytes(UTF_8)).getLeastSignificantBits() & (LOWEST_BASE - 1));
     }
 
     /** Notes an offset that an import has kept. */
@@ -61,10 +67,13 @@ final class Offsets {
         counters.put(store, NEWEST, Math.max(offset, counters.get(store, NEWEST).orElse(0L)));
     }
 
-    /** Returns the offset before the gap, if this one lies in the gap. */
-    Optional<Long> beforeGapWith(StoreView view, long offset) {
+    /** Returns a lower offset if this one is not of this journal, even though it may lie below the newest. */
+    Optional<Long> lastBeforeForeign(StoreView view, long offset) {
+        if (view.version() > 1 && offset < -1024) { // that of a split event, which only newer plug-ins know
+            return Optional.of(Long.MIN_VALUE);
+        }
         return counters.get(view, BASE)
-                .filter(base -> offset < base)
+                .filter(base -> offset < base || (offset > base + LONGEST_RUN && offset < 2 * LOWEST_BASE))
                 .flatMap(_ -> counters.get(view, BEFORE_GAP))
                 .filter(before -> before < offset);
     }

@@ -56,8 +56,11 @@ public final class SnapshotRequests {
     /** Asks for a snapshot as {@link FindSnapshot} does, and for the first events after it. */
     public record Recover(Criteria criteria) implements Query<SnapshotAndEvents> {}
 
-    /** @param after the sequence number after which the events begin */
-    public record SnapshotAndEvents(Optional<Found> snapshot, long after, HistoryRequests.Rows events) {}
+    /**
+     * @param after the sequence number after which the events begin
+     * @param events empty if the first one is too large to share an answer
+     */
+    public record SnapshotAndEvents(Optional<Found> snapshot, long after, Optional<HistoryRequests.Rows> events) {}
 
     /** A visible snapshot, and where its parts are. */
     public record Saved(Header header, long upload, int parts) {}

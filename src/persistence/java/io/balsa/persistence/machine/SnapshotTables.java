@@ -150,6 +150,10 @@ final class SnapshotTables {
         return inNumbers(view, criteria).descending().values().filter(saved -> isInTime(saved, criteria));
     }
 
+    boolean isEmpty(StoreView view) {
+        return snapshots.scan(view).keys().findAny().isEmpty();
+    }
+
     /** Returns the sequence number of an entity's newest snapshot. */
     Optional<Long> highest(StoreView view, String persistenceId) {
         return newestFirst(view, Criteria.through(persistenceId, Long.MAX_VALUE))

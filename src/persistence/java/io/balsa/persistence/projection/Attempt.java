@@ -36,7 +36,7 @@ final class Attempt<O, E> extends InternalProjectionState<O, E> {
         private final OffsetStore<O> store;
         private final Definition<O, E> definition;
         private final Supplier<Ownership<O>> claiming;
-        private final long mostCharacters;
+        private final long commandBytes;
         private volatile Ownership<O> claim;
         private volatile Optional<ViewWriter<O, E>> view;
 
@@ -44,16 +44,16 @@ final class Attempt<O, E> extends InternalProjectionState<O, E> {
                 OffsetStore<O> store,
                 Definition<O, E> definition,
                 Supplier<Ownership<O>> claiming,
-                long mostCharacters) {
+                long commandBytes) {
             this.store = store;
             this.definition = definition;
             this.claiming = claiming;
-            this.mostCharacters = mostCharacters;
+            this.commandBytes = commandBytes;
         }
 
         boolean beginPaused() {
             claim = claiming.get();
-            view = definition.view().map(handler -> new ViewWriter<>(store, claim, handler, this::at, mostCharacters));
+            view = definition.view().map(handler -> new ViewWriter<>(store, claim, handler, this::at, commandBytes));
             return claim.progress().paused();
         }
 
@@ -101,9 +101,8 @@ final class Attempt<O, E> extends InternalProjectionState<O, E> {
 
     static <O, E> Attempt<O, E> of(
             Definition<O, E> definition, ActorSystem<?> system, OffsetStore<O> store, Supplier<Ownership<O>> claiming) {
-        // A character takes up to three bytes.
-        long characters = system.settings().config().getBytes("raft.max-command-size") / 16;
-        return new Attempt<>(definition, system, new Writer<>(store, definition, claiming, characters));
+        long commandBytes = system.settings().config().getBytes("raft.max-command-size");
+        return new Attempt<>(definition, system, new Writer<>(store, definition, claiming, commandBytes));
     }
 
     @Override

@@ -69,7 +69,7 @@ public final class BalsaProjection<O, E> implements Projection<E> {
         AtLeastOnce byConfiguration = new AtLeastOnce(Option.empty(), Option.empty(), Option.empty());
         Optional<HandlerStrategy> effects = Optional.of(new SingleHandlerStrategy<>(handler));
         return new BalsaProjection<>(
-                new Definition<>(id, source, effects, Optional.empty(), byConfiguration, silent(), Optional.empty()));
+                new Definition<>(id, source, effects, Optional.empty(), byConfiguration, silent(), Optional.empty(), Optional.empty()));
     }
 
     /**
@@ -87,7 +87,7 @@ public final class BalsaProjection<O, E> implements Projection<E> {
             org.apache.pekko.projection.scaladsl.SourceProvider<O, E> source,
             View.Handler<E> handler) {
         return new BalsaProjection<>(new Definition<>(
-                id, source, Optional.empty(), Optional.of(handler), OF_A_VIEW, silent(), Optional.empty()));
+                id, source, Optional.empty(), Optional.of(handler), OF_A_VIEW, silent(), Optional.empty(), Optional.empty()));
     }
 
     /** Java does not see that an observer of all objects is one of each type. */
@@ -109,6 +109,14 @@ public final class BalsaProjection<O, E> implements Projection<E> {
         }
         return new BalsaProjection<>(definition.with(
                 saving(afterEnvelopes, afterDuration, definition.saving().recoveryStrategy())));
+    }
+
+    /**
+     * Begins after this offset if the store has never had the projection, for example because it has kept its offset in
+     * a database until now.
+     */
+    public BalsaProjection<O, E> withInitialOffset(O offset) {
+        return new BalsaProjection<>(definition.beginningAt(offset));
     }
 
     /** Says what happens when the handler fails. A failure of the store always restarts the projection. */

@@ -10,6 +10,8 @@ final class Changes {
     /** The most keys of a transaction that several envelopes share. */
     private static final int MOST_KEYS = 400;
 
+    private static final int MOST_OF_ONE = 999;
+
     private final Map<String, Optional<String>> reads = new HashMap<>();
     private final Map<String, Optional<String>> writes = new HashMap<>();
     private long characters;
@@ -27,6 +29,15 @@ final class Changes {
         note(writes, key, value);
     }
 
+    /** Refuses a further key for one envelope. The offset takes the last condition and write of a transaction. */
+    void requireRoomFor(String key, boolean isWrite) {
+        Map<String, Optional<String>> keys = isWrite ? writes : reads;
+        if (keys.size() >= MOST_OF_ONE && !keys.containsKey(key)) {
+            throw new IllegalArgumentException("a handler may read and write " + MOST_OF_ONE
+                    + " keys each for one envelope: keep more in each value");
+        }
+    }
+
     private void note(Map<String, Optional<String>> into, String key, Optional<String> value) {
         Optional<String> before = into.put(key, value);
         characters += length(value) + (before == null ? key.length() : -length(before));
@@ -42,10 +53,19 @@ final class Changes {
         later.writes.forEach(this::write);
     }
 
-    boolean fitWith(Changes later, long mostCharacters) {
+    /** Refuses the changes of one envelope if no transaction can hold them. */
+    void requireWithin(long commandBytes) {
+        if (characters > commandBytes) {
+            throw new IllegalArgumentException("the keys and values of one envelope exceed raft.max-command-size:"
+                    + " spread the view over smaller values");
+        }
+    }
+
+    /** Leaves much room, because a character takes up to three bytes. */
+    boolean fitWith(Changes later, long commandBytes) {
         return reads.size() + later.reads.size() <= MOST_KEYS
                 && writes.size() + later.writes.size() <= MOST_KEYS
-                && characters + later.characters <= mostCharacters;
+                && characters + later.characters <= commandBytes / 16;
     }
 
     void requireReads(Transaction transaction) {

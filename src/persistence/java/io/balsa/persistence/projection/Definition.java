@@ -20,17 +20,22 @@ record Definition<O, E>(
         Optional<View.Handler<E>> view,
         AtLeastOnce saving,
         StatusObserver<E> observer,
-        Optional<RestartSettings> backoff) {
+        Optional<RestartSettings> backoff,
+        Optional<O> initialOffset) {
 
     Definition<O, E> with(AtLeastOnce other) {
-        return new Definition<>(id, source, effects, view, other, observer, backoff);
+        return new Definition<>(id, source, effects, view, other, observer, backoff, initialOffset);
     }
 
     Definition<O, E> with(StatusObserver<E> other) {
-        return new Definition<>(id, source, effects, view, saving, other, backoff);
+        return new Definition<>(id, source, effects, view, saving, other, backoff, initialOffset);
     }
 
     Definition<O, E> with(RestartSettings other) {
-        return new Definition<>(id, source, effects, view, saving, observer, Optional.of(other));
+        return new Definition<>(id, source, effects, view, saving, observer, Optional.of(other), initialOffset);
+    }
+
+    Definition<O, E> beginningAt(O offset) {
+        return new Definition<>(id, source, effects, view, saving, observer, backoff, Optional.of(offset));
     }
 }

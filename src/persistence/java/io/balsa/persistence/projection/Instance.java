@@ -49,7 +49,7 @@ final class Instance<O, E> implements RunningProjection, RunningProjectionManage
     Instance(Definition<O, E> definition, ActorSystem<?> system) {
         this.definition = definition;
         this.system = system;
-        this.store = new OffsetStore<>(definition.id(), system);
+        this.store = new OffsetStore<>(definition.id(), definition.initialOffset(), system);
     }
 
     Instance<O, E> start() {

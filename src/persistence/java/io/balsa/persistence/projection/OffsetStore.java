@@ -31,6 +31,7 @@ final class OffsetStore<O> {
 
     private final ProjectionId id;
     private final String name;
+    private final Optional<O> initial;
     private final Coordination store;
     private final SharedMap progress;
     private final OffsetSerialization offsets;
@@ -46,7 +47,9 @@ final class OffsetStore<O> {
         }
     }
 
-    OffsetStore(ProjectionId id, ActorSystem<?> system) {
+    /** @param initial the offset of a projection that the store has never had */
+    OffsetStore(ProjectionId id, Optional<O> initial, ActorSystem<?> system) {
+        this.initial = initial;
         this.id = id;
         this.name = escaped(id.name()) + "/" + escaped(id.key());
         this.store = SHARED.get(system).store();
@@ -87,7 +90,12 @@ final class OffsetStore<O> {
     }
 
     ProjectionRecord read() {
-        return json().map(json -> ProjectionRecord.of(key(), json)).orElse(ProjectionRecord.NONE);
+        return recordIn(json());
+    }
+
+    private ProjectionRecord recordIn(Optional<String> stored) {
+        return stored.map(json -> ProjectionRecord.of(key(), json))
+                .orElseGet(() -> new ProjectionRecord(initial.map(offset -> reached(offset, Optional.empty())), false, ""));
     }
 
     /** Changes the progress, and returns its new JSON. */
@@ -95,7 +103,7 @@ final class OffsetStore<O> {
         while (true) {
             Optional<String> before = json();
             String next = change.apply(
-                            before.map(json -> ProjectionRecord.of(key(), json)).orElse(ProjectionRecord.NONE))
+                            recordIn(before))
                     .json();
             if (before.isPresent() ? progress.replace(name, before.get(), next) : progress.putIfAbsent(name, next)) {
                 return next;

@@ -15,8 +15,6 @@ import java.util.Optional;
  * @param owner the instance that may write; empty if any may take over
  */
 record ProjectionRecord(Optional<Reached> reached, boolean paused, String owner) {
-    static final ProjectionRecord NONE = new ProjectionRecord(Optional.empty(), false, "");
-
     private static final Codec<ProjectionRecord> CODEC = Codecs.jackson().of(ProjectionRecord.class, Codecs.Use.VALUE);
 
     /**

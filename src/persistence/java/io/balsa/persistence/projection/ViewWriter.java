@@ -25,7 +25,7 @@ final class ViewWriter<O, E> {
     private final Ownership<O> claim;
     private final View.Handler<E> handler;
     private final Function<E, Reached> offsets;
-    private final long mostCharacters;
+    private final long commandBytes;
 
     /** The envelopes whose changes are pending. */
     private final List<E> handled = new ArrayList<>();
@@ -37,26 +37,26 @@ final class ViewWriter<O, E> {
     private E failed;
 
     /** A failure of the store ends the attempt, so that no strategy of recovery skips an envelope because of it. */
-    private RuntimeException broken;
+    private Throwable broken;
 
-    /** @param mostCharacters those of a transaction that several envelopes share */
+    /** @param commandBytes the most that a transaction may have */
     ViewWriter(
             OffsetStore<O> store,
             Ownership<O> claim,
             View.Handler<E> handler,
             Function<E, Reached> offsets,
-            long mostCharacters) {
+            long commandBytes) {
         this.store = store;
         this.claim = claim;
         this.handler = handler;
         this.offsets = offsets;
-        this.mostCharacters = mostCharacters;
+        this.commandBytes = commandBytes;
     }
 
     synchronized void process(E envelope) {
         failed = envelope;
         Changes changes = handleOnCurrentValues(envelope);
-        if (!handled.isEmpty() && !pending.fitWith(changes, mostCharacters)) {
+        if (!handled.isEmpty() && !pending.fitWith(changes, commandBytes)) {
             commit(handled.getLast());
             changes = handleOnCurrentValues(envelope);
         }
@@ -67,24 +67,30 @@ final class ViewWriter<O, E> {
 
     /** A handler may throw because a remembered value is stale. Its failure counts only on current values. */
     private Changes handleOnCurrentValues(E envelope) {
-        for (int conflicts = 0; ; conflicts++) {
-            Changes changes = new Changes();
-            try {
-                handle(envelope, changes);
-                return changes;
-            } catch (RuntimeException failure) {
-                throwIfCurrent(failure, changes);
-                forgetValues(conflicts);
+        Optional<Changes> changes = tryToHandle(envelope);
+        for (int conflicts = 0; changes.isEmpty(); conflicts++) {
+            forgetValues(conflicts);
+            changes = tryToHandle(envelope);
+        }
+        return changes.get();
+    }
+
+    private Optional<Changes> tryToHandle(E envelope) {
+        Changes changes = new Changes();
+        try {
+            return Optional.of(handle(envelope, changes));
+        } catch (Throwable failure) { // a handler in Scala may throw any
+            if (wereCurrent(changes)) {
+                throw failure;
             }
+            return Optional.empty();
         }
     }
 
-    private void throwIfCurrent(RuntimeException failure, Changes changes) {
+    private boolean wereCurrent(Changes changes) {
         Transaction check = store.transaction();
         changes.requireReads(check);
-        if ((handled.isEmpty() || commit(handled.getLast()) == 0) && ofStore(check::commit)) {
-            throw failure;
-        }
+        return (handled.isEmpty() || commit(handled.getLast()) == 0) && ofStore(check::commit);
     }
 
     /**
@@ -124,8 +130,8 @@ final class ViewWriter<O, E> {
         if (conflicts == MOST_CONFLICTS) {
             broken = new IllegalStateException("others keep changing the keys that the projection "
                     + store.id().id() + " reads: give each of its instances keys of its own");
-            throw broken;
         }
+        requireIntact();
     }
 
     private Changes handle(E envelope, Changes changes) {
@@ -137,6 +143,7 @@ final class ViewWriter<O, E> {
             view.isOver = true;
         }
         requireIntact();
+        changes.requireWithin(commandBytes);
         return changes;
     }
 
@@ -144,7 +151,7 @@ final class ViewWriter<O, E> {
         requireIntact();
         try {
             return request.get();
-        } catch (RuntimeException failure) {
+        } catch (Throwable failure) {
             broken = failure;
             throw failure;
         }
@@ -152,7 +159,7 @@ final class ViewWriter<O, E> {
 
     private void requireIntact() {
         if (broken != null) {
-            throw broken;
+            throw new IllegalStateException("the view cannot be stored, so the projection restarts: " + broken, broken);
         }
     }
 
@@ -167,6 +174,7 @@ final class ViewWriter<O, E> {
         @Override
         public Optional<String> get(String key) {
             return own.find(checked(key)).or(() -> pending.find(key)).orElseGet(() -> {
+                own.requireRoomFor(key, false);
                 Optional<String> value = known.find(key).orElseGet(() -> ofStore(() -> store.get(key)));
                 own.read(key, value);
                 return value;
@@ -175,12 +183,17 @@ final class ViewWriter<O, E> {
 
         @Override
         public void put(String key, String value) {
-            own.write(checked(key), Optional.of(Objects.requireNonNull(value, "a value must not be null; use remove")));
+            write(key, Optional.of(Objects.requireNonNull(value, "a value must not be null; use remove")));
         }
 
         @Override
         public void remove(String key) {
-            own.write(checked(key), Optional.empty());
+            write(key, Optional.empty());
+        }
+
+        private void write(String key, Optional<String> value) {
+            own.requireRoomFor(checked(key), true);
+            own.write(key, value);
         }
 
         private String checked(String key) {

@@ -7,6 +7,8 @@ import static io.balsa.persistence.machine.JournalMachineTest.save;
 import static io.balsa.persistence.machine.SnapshotRequests.NEW_UPLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
 import io.balsa.persistence.machine.Inspection.Erase;
@@ -44,7 +46,7 @@ final class ErasuresTest {
         assertThat(erase("ann")).isEqualTo(Result.ERASED);
 
         assertThat(recovery().snapshot()).isEmpty();
-        assertThat(recovery().events().items()).isEmpty();
+        assertThat(recovery().events().orElseThrow().items()).isEmpty();
         assertThat(kit.runQuery(new ShowSnapshots("ann", Optional.empty())).snapshots())
                 .isEmpty();
         assertThat(kit.runQuery(new ReadEntity(Kind.STATES, "ann", 0, 9)).items())
@@ -60,14 +62,16 @@ final class ErasuresTest {
         erase("ann");
 
         assertThat(kit.runCommand(append("ann", 3, 3, 1)).stored()).isFalse();
-        assertThat(kit.runCommand(save(2, NEW_UPLOAD))).isEmpty();
+        assertThat(List.of(2, 3, 4)).allMatch(number -> kit.runCommand(save(number, NEW_UPLOAD)).isEmpty());
+        assertThat(kit.runQuery(new ReadEvents("ann", 2, 9)).isErased()).isTrue();
 
-        assertThat(recovery().events().newest()).isEqualTo(3);
-        assertThat(kit.runCommand(save(3, NEW_UPLOAD))).isPresent();
-        assertThat(kit.runCommand(append("ann", 4, 4, 1)).stored()).isTrue();
+        assertThat(recovery().events().orElseThrow().newest()).isEqualTo(3);
+        assertThat(kit.runCommand(append("ann", 4, 5, 1)).stored()).isTrue();
+        assertThat(kit.runCommand(save(4, NEW_UPLOAD))).isPresent();
+        assertThat(kit.runQuery(new ReadEvents("ann", 4, 9)).isErased()).isFalse();
         kit.timePasses(Duration.ofSeconds(1));
         assertThat(recovery().snapshot()).isPresent();
-        assertThat(recovery().events().items()).hasSize(1);
+        assertThat(recovery().events().orElseThrow().items()).hasSize(1);
     }
 
     @Test

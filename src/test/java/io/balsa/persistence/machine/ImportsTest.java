@@ -6,6 +6,9 @@ import static io.balsa.persistence.machine.JournalMachineTest.red;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.LongStream;
+import io.balsa.persistence.machine.ImportRequests.DiscardImport;
+import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Index;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
@@ -28,7 +31,7 @@ final class ImportsTest {
 
     private boolean copy(Kind kind, String id, long number, long offset) {
         kit.runCommand(new BeginCopy(id));
-        return kit.runCommand(new CopyEntries(kind, List.of(new Stored(offset, entry(id, number, 1)))));
+        return kit.runCommand(new CopyEntries(kind, List.of(new Stored(offset, entry(id, number, 1))), ""));
     }
 
     @Test
@@ -62,6 +65,37 @@ final class ImportsTest {
         assertThat(kit.runCommand(new Erase("ann")).result()).isEqualTo(Result.IMPORT_IS_UNFINISHED);
         assertThatThrownBy(() -> kit.runQuery(red(0))).hasMessageContaining("unfinished");
         assertThatThrownBy(() -> kit.runQuery(new ReadEvents("bob", 0, 9))).hasMessageContaining("unfinished");
+    }
+
+    @Test
+    void noTwoEntriesKeepOneOffset() {
+        kit.runCommand(new BeginImport());
+
+        for (Kind kind : Kind.values()) {
+            copy(kind, "ann", 1, 5);
+            assertThat(copy(kind, "bob", 1, 5)).isFalse();
+        }
+        copy(Kind.EVENTS, "ann", 2, 6);
+        assertThat(copy(Kind.EVENTS, "bob", 1, 6)).isFalse();
+    }
+
+    @Test
+    void anUnfinishedFirstImportIsDiscardedInStepsButNoOtherJournal() {
+        kit.runCommand(new DiscardImport());
+        long empty = kit.machine().storedBytes();
+        kit.runCommand(new BeginImport());
+        LongStream.rangeClosed(1, 500).forEach(number -> copy(Kind.EVENTS, "ann", number, number));
+
+        assertThat(kit.runCommand(new DiscardImport())).isFalse();
+        assertThat(copy(Kind.EVENTS, "bob", 1, 900)).isFalse();
+        assertThat(kit.runCommand(new EndImport(-1))).isEmpty();
+        assertThat(kit.runCommand(new DeleteEvents("ann", 9)).through()).isZero();
+        assertThat(kit.runCommand(new DiscardImport())).isTrue();
+
+        assertThat(kit.machine().storedBytes()).isEqualTo(empty);
+        kit.runCommand(append("ann", 1, 1, 1));
+        kit.runCommand(new DiscardImport());
+        assertThat(kit.runQuery(red(0)).items()).hasSize(1);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.persistence.machine.SnapshotRequests.Recover;
 import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.AppendAll;
@@ -106,6 +107,32 @@ final class JournalMachineTest {
         assertThat(List.of(20L, other.runQuery(red(0)).newest()))
                 .map(offset -> kit.runQuery(red(offset)))
                 .allMatch(page -> page.items().isEmpty() && page.reached() > page.newest());
+    }
+
+    @Test
+    void anOffsetAboveTheBaseOrOfASplitEventIsForeignWhateverTheNewestIs() {
+        kit.runCommand(append("ann", 1, 1, 1));
+        long own = kit.runQuery(red(0)).newest();
+
+        assertThat(List.of(own + (1L << 41), -own))
+                .map(offset -> kit.runQuery(red(offset)))
+                .allMatch(page -> page.reached() > page.newest() && page.newest() <= 0);
+    }
+
+    @Test
+    void anEventWhoseIndexWouldDwarfItIsRefused() {
+        List<String> tags = LongStream.range(0, 1000).mapToObj(Long::toString).toList();
+        Entry event = entry("x".repeat(60_000), 1, 1).with(1, tags);
+
+        assertThat(kit.runCommand(new Append(0, List.of(event))).stored()).isFalse();
+        assertThatThrownBy(event::withFittingTexts).hasMessageContaining("use fewer tags");
+    }
+
+    @Test
+    void anEventThatFillsAnAnswerDoesNotComeWithASnapshot() {
+        kit.runCommand(append("ann", 1, 1, 300_000));
+
+        assertThat(kit.runQuery(new Recover(ALL)).events()).isEmpty();
     }
 
     @Test

@@ -4,6 +4,8 @@ import static io.balsa.it.fixture.Waiting.await;
 import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import java.util.stream.IntStream;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.coordination.Coordination;
 import io.balsa.coordination.SharedMap;
@@ -124,7 +126,7 @@ final class BalsaProjectionTest {
     }
 
     private void awaitOffset(ProjectionId of, int offset) throws Exception {
-        OffsetStore<Integer> offsets = new OffsetStore<>(of, system);
+        OffsetStore<Integer> offsets = new OffsetStore<>(of, Optional.empty(), system);
         await("offset " + offset, () -> offsets.offsetOf(offsets.read()).equals(Optional.of(offset)));
     }
 
@@ -181,6 +183,54 @@ final class BalsaProjectionTest {
     }
 
     @Test
+    void noEnvelopeIsLostWhenItsHandlerFailsWithAnErrorInARepetition() throws Exception {
+        AtomicInteger callsForOne = new AtomicInteger();
+        numbers.through(3);
+
+        run(BalsaProjection.<Integer, Integer>exactlyOnce(id, numbers, (to, number) -> {
+                    to.get(name + "/disturbed");
+                    if (number == 2) {
+                        view.put("disturbed", "");
+                    }
+                    if (number == 2 || (number == 1 && callsForOne.incrementAndGet() == 2)) {
+                        throw new AssertionError("refused");
+                    }
+                    add(to, "sum", number);
+                })
+                .withSaveOffset(3, Duration.ofSeconds(1))
+                .withRecoveryStrategy(HandlerRecoveryStrategy.skip()));
+
+        awaitOffset(id, 3);
+        assertThat(view.get("sum")).contains("4");
+    }
+
+    @Test
+    void anEnvelopeThatNoTransactionCanHoldIsAFailureOfItsHandler() throws Exception {
+        numbers.through(3);
+
+        run(BalsaProjection.<Integer, Integer>exactlyOnce(id, numbers, (to, number) -> {
+                    IntStream.range(0, number == 1 ? 1000 : 1)
+                            .forEach(key -> to.put(name + "/" + key, "x".repeat(number == 2 ? 2_000_000 : number)));
+                })
+                .withRecoveryStrategy(HandlerRecoveryStrategy.skip()));
+
+        awaitOffset(id, 3);
+        assertThat(view.entries()).isEqualTo(Map.of("0", "xxx"));
+    }
+
+    @Test
+    void anInitialOffsetCountsOnlyForAProjectionThatIsNew() throws Exception {
+        numbers.through(3);
+        run(summing(id).withInitialOffset(2));
+        awaitOffset(id, 3);
+        assertThat(view.get("sum")).contains("3");
+
+        join(ProjectionManagement.get(system).clearOffset(id));
+
+        await("all are added", () -> view.get("sum").equals(Optional.of("9")));
+    }
+
+    @Test
     void aReplacedInstanceWritesNothingUntilItsSuccessorIsGone() throws Exception {
         AtomicInteger ofFirst = new AtomicInteger();
         run(BalsaProjection.exactlyOnce(id, numbers, (to, number) -> {
@@ -189,7 +239,7 @@ final class BalsaProjectionTest {
         }));
         numbers.through(1);
         awaitOffset(id, 1);
-        OffsetStore<Integer> offsets = new OffsetStore<>(id, system);
+        OffsetStore<Integer> offsets = new OffsetStore<>(id, Optional.empty(), system);
         String first = offsets.read().owner();
         Numbers later = new Numbers();
         var second = run(BalsaProjection.exactlyOnce(id, later, (to, number) -> add(to, "second", 1)));
