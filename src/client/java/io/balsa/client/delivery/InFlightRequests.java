@@ -29,6 +29,14 @@ public final class InFlightRequests {
      */
     private final Set<Endpoint> used = new LinkedHashSet<>();
 
+    /** The open batches of commands, so that a command need not pass thousands of waiting queries. */
+    private final Set<CommandBatch> batches = new LinkedHashSet<>();
+
+    /** The server that has every open request, for the same reason; null if there is none, or that is unknown. */
+    private Endpoint withAll;
+
+    private final Runnable forgetWithAll = () -> withAll = null;
+
     private long requests;
 
     /** One message to one server for a request. */
@@ -55,7 +63,21 @@ public final class InFlightRequests {
     }
 
     void accept(PendingRequest pending) {
+        add(pending);
+        withAll = null;
+    }
+
+    void acceptAndSend(PendingRequest pending, Endpoint endpoint, Target target, long now) {
+        add(pending);
+        send(pending, endpoint, target, now);
+    }
+
+    private void add(PendingRequest pending) {
         open.add(pending);
+        pending.whenUnsent(forgetWithAll);
+        if (pending instanceof CommandBatch batch) {
+            batches.add(batch);
+        }
     }
 
     void send(PendingRequest pending, Endpoint endpoint, Target target, long now) {
@@ -76,6 +98,7 @@ public final class InFlightRequests {
     private void addAttempt(long request, PendingRequest pending, Endpoint endpoint, long now) {
         pending.sent(request, endpoint, now);
         used.add(endpoint);
+        withAll = endpoint == withAll ? withAll : null;
         attempts.put(request, new Attempt(pending, endpoint, pending.attempts(), now));
     }
 
@@ -104,6 +127,9 @@ public final class InFlightRequests {
     /** Removes a request with all its attempts. */
     void remove(PendingRequest pending) {
         open.remove(pending);
+        if (pending instanceof CommandBatch batch) {
+            batches.remove(batch);
+        }
         pending.requests().forEach(attempts::remove);
     }
 
@@ -119,6 +145,27 @@ public final class InFlightRequests {
             }
         }
         return selected;
+    }
+
+    /** Returns the requests that this server does not have, if they match. */
+    List<PendingRequest> notWith(Endpoint endpoint, Predicate<PendingRequest> filter) {
+        List<PendingRequest> others =
+                endpoint == withAll ? new ArrayList<>() : select(pending -> !pending.isWith(endpoint));
+        withAll = others.isEmpty() ? endpoint : withAll;
+        others.removeIf(filter.negate());
+        return others;
+    }
+
+    /** Returns the requests that no server has, if they match. */
+    List<PendingRequest> unsent(Predicate<PendingRequest> filter) {
+        return withAll != null ? List.of() : select(pending -> pending.isWaiting() && filter.test(pending));
+    }
+
+    /** Returns the open batches of commands that are not urgent. */
+    List<CommandBatch> ordinaryBatches() {
+        List<CommandBatch> ordinary = new ArrayList<>(batches);
+        ordinary.removeIf(batch -> batch.lane() != Lane.COMMAND);
+        return ordinary;
     }
 
     long count(Predicate<PendingRequest> filter) {

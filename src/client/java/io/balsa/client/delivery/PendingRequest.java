@@ -29,6 +29,7 @@ public abstract class PendingRequest {
     private final List<Long> requests = new ArrayList<>(1);
     private Optional<Endpoint> server = Optional.empty();
     private boolean waiting = true;
+    private Runnable onUnsent = () -> {};
     private boolean doubtful;
     private int unanswered;
     private long sentAt;
@@ -139,6 +140,10 @@ public abstract class PendingRequest {
         return false;
     }
 
+    final void whenUnsent(Runnable listener) {
+        onUnsent = listener;
+    }
+
     final long deadline() {
         return deadline;
     }
@@ -246,6 +251,7 @@ public abstract class PendingRequest {
     /** Marks the request to be sent again. Earlier attempts may still be answered. */
     final void markUnsent() {
         waiting = true;
+        onUnsent.run();
     }
 
     /** Takes over the doubt of the request that this one was a part of: if that may have been applied, so may this. */

@@ -115,7 +115,7 @@ final class RequestSender implements CommandBatch.Origin {
 
     void sendToLeader(Endpoint leader, Context context) {
         List<PendingRequest> unsent =
-                inFlight.select(pending -> !pending.isForAnyServer() && !pending.isWith(leader) && pending.mayBeSent());
+                inFlight.notWith(leader, pending -> !pending.isForAnyServer() && pending.mayBeSent());
         hasMoreToSend = false;
         if (unsent.size() > 1) {
             sortWithinSessions(unsent);
@@ -172,7 +172,7 @@ final class RequestSender implements CommandBatch.Origin {
     }
 
     void sendToAnyServer(Endpoint endpoint, Context context) {
-        List<PendingRequest> unsent = inFlight.select(pending -> pending.isForAnyServer() && pending.isWaiting());
+        List<PendingRequest> unsent = inFlight.unsent(PendingRequest::isForAnyServer);
         if (!unsent.isEmpty()) {
             sendInOrder(unsent, endpoint, context);
         }
@@ -222,12 +222,20 @@ final class RequestSender implements CommandBatch.Origin {
     private long roomForCommands(Endpoint leader, Context context) {
         if (session.isEmpty()
                 || !sendQueue.has(Call.Kind.COMMAND)
-                || throttle.isPaused(Lane.COMMAND, context.nanos())
-                || inFlight.count(RequestSender::isOrdinaryBatch) >= settings.maxInFlight()
-                || inFlight.count(open -> isOrdinaryBatch(open) && wouldOvertake((CommandBatch) open, leader)) > 0) {
+                || throttle.isPaused(Lane.COMMAND, context.nanos())) {
             return 0;
         }
-        long left = throttle.budget() - inFlight.sum(open -> isOrdinaryBatch(open) ? open.commands() : 0);
+        List<CommandBatch> open = inFlight.ordinaryBatches();
+        long left = throttle.budget();
+        for (CommandBatch batch : open) {
+            if (wouldOvertake(batch, leader)) {
+                return 0;
+            }
+            left -= batch.commands();
+        }
+        if (open.size() >= settings.maxInFlight()) {
+            return 0;
+        }
         return Math.min(session.get().remainingWindow(), Math.min(left, throttle.budget() / 2));
     }
 
@@ -239,10 +247,6 @@ final class RequestSender implements CommandBatch.Origin {
     private boolean wouldOvertake(CommandBatch open, Endpoint leader) {
         return open.session() != session.orElseThrow().id()
                 || (open.isLarge() && !leader.isLocal() && !sendQueue.isNextLarge(Call.Kind.COMMAND));
-    }
-
-    private static boolean isOrdinaryBatch(PendingRequest pending) {
-        return pending instanceof CommandBatch && pending.lane() == Lane.COMMAND;
     }
 
     /**
@@ -297,8 +301,7 @@ final class RequestSender implements CommandBatch.Origin {
     }
 
     private void send(PendingRequest pending, Endpoint endpoint, Context context) {
-        inFlight.accept(pending);
-        inFlight.send(pending, endpoint, context.target(), context.nanos());
+        inFlight.acceptAndSend(pending, endpoint, context.target(), context.nanos());
     }
 
     /**
