@@ -2,7 +2,6 @@ package io.balsa.persistence;
 
 import static io.balsa.persistence.Stages.join;
 
-import java.util.UUID;
 import io.balsa.persistence.machine.Entry;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
@@ -19,6 +18,7 @@ import io.balsa.persistence.machine.SnapshotRequests.Header;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Writes one entity of another journal, reads it back, and compares. It skips what an earlier attempt has written. */
@@ -89,9 +89,8 @@ final class EntityCopy implements OtherJournal.Parts {
 
     private void send(Kind kind, List<Stored> entries) {
         if (!join(client.submit(new CopyEntries(kind, entries, UUID.randomUUID().toString())))) {
-            throw new IllegalStateException(
-                    "an actor or a second import has written it meanwhile, or another entity"
- + " has one of its offsets: remove the cause, and run the import again");
+            throw new IllegalStateException("an actor or a second import has written it meanwhile, or another entity"
+                    + " has one of its offsets: remove the cause, and run the import again");
         }
     }
 

@@ -13,6 +13,7 @@ import io.balsa.persistence.machine.HistoryRequests.ReadHighest;
 import io.balsa.persistence.machine.HistoryRequests.Rows;
 import io.balsa.persistence.machine.HistoryRequests.Write;
 import io.balsa.persistence.machine.HistoryRequests.Written;
+import io.balsa.persistence.machine.ImportRequests.IsClosed;
 import io.balsa.persistence.machine.Inspection.Kind;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
@@ -46,6 +47,7 @@ final class EventRequests {
     /** The generation in which the first entity has recovered; see {@link AppendAll}. */
     private final AtomicLong generation = new AtomicLong(HistoryRequests.ANY_GENERATION);
 
+    private volatile boolean hasVersion2;
     private volatile long version1Until = System.nanoTime();
 
     EventRequests(JournalClient client) {
@@ -63,10 +65,17 @@ final class EventRequests {
         });
     }
 
-    /** Call it only within a {@link #change}. */
+    /**
+     * Call it only within a {@link #change}. Only a query tries version 2, because a command that version 1 refuses
+     * would stay in the log.
+     */
     CompletionStage<Written> append(Write write, long bytes) {
-        return either(
-                () -> batches.add(write, bytes), () -> client.submit(new Append(generation.get(), write.events())));
+        if (hasVersion2) {
+            return batches.add(write, bytes);
+        }
+        Supplier<CompletionStage<Written>> first = () -> client.submit(new Append(generation.get(), write.events()));
+        return either(() -> client.read(new IsClosed()), () -> CompletableFuture.completedFuture(false))
+                .thenCompose(_ -> hasVersion2 ? batches.add(write, bytes) : first.get());
     }
 
     /** Finds the snapshot with which a recovery begins. The answer also serves the recovery's next two requests. */
@@ -77,7 +86,7 @@ final class EventRequests {
                         id,
                         () -> client.read(new Recover(criteria)).thenApply(both -> {
                             afterSnapshot.drop(id);
-both.events().ifPresent(page -> afterSnapshot.put(id, both.after(), page));
+                            both.events().ifPresent(page -> afterSnapshot.put(id, both.after(), page));
                             return both.snapshot();
                         })),
                 () -> client.read(new FindSnapshot(criteria)));
@@ -124,17 +133,19 @@ both.events().ifPresent(page -> afterSnapshot.put(id, both.after(), page));
     }
 
     private <T> CompletionStage<T> either(Supplier<CompletionStage<T>> newest, Supplier<CompletionStage<T>> first) {
-        if (System.nanoTime() - version1Until < 0) {
+        if (!hasVersion2 && System.nanoTime() - version1Until < 0) {
             return first.get();
         }
-        return newest.get().exceptionallyCompose(failure -> {
+        CompletionStage<T> answered = newest.get().thenApply(answer -> {
+            hasVersion2 = true;
+            return answer;
+        });
+        return answered.exceptionallyCompose(failure -> {
             if (Stages.causeOf(failure) instanceof RefusedException refused
                     && refused.refusal() == Refusal.UNSUPPORTED) {
-                return first.get().whenComplete((reply, failed) -> {
-                    if (failed == null) {
-                        version1Until = System.nanoTime() + RECHECK.toNanos();
-                    }
-                });
+                hasVersion2 = false; // a forced recovery may have lost the upgrade
+                version1Until = System.nanoTime() + RECHECK.toNanos();
+                return first.get();
             }
             return CompletableFuture.failedFuture(failure);
         });

@@ -1,13 +1,13 @@
 package io.balsa.persistence;
 
-import org.apache.pekko.Done;
-import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import com.typesafe.config.Config;
+import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -37,7 +37,10 @@ public final class JournalImport {
     public static CompletionStage<Offset> fromJdbc(ClassicActorSystemProvider system) {
         ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
         Config config = classic.settings().config();
-        return start(classic, () -> new JdbcJournal(classic, section(config, "jdbc-journal"), Optional.of(section(config, "jdbc-snapshot-store"))));
+        return start(
+                classic,
+                () -> new JdbcJournal(
+                        classic, section(config, "jdbc-journal"), Optional.of(section(config, "jdbc-snapshot-store"))));
     }
 
     /**

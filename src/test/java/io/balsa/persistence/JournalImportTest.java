@@ -141,7 +141,8 @@ final class JournalImportTest {
 
         join(JournalImport.discard(system));
 
-        assertThat(ClassicEntity.recover(system, "ann").recovered().lastSequenceNr()).isZero();
+        assertThat(ClassicEntity.recover(system, "ann").recovered().lastSequenceNr())
+                .isZero();
     }
 
     @Test

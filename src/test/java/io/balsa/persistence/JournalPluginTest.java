@@ -3,15 +3,15 @@ package io.balsa.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.persistence.machine.JournalMachine;
-import io.balsa.persistence.machine.Inspection.Erase;
-import io.balsa.pekko.Balsa;
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.pekko.Balsa;
 import io.balsa.persistence.ClassicEntity.Failed;
 import io.balsa.persistence.ClassicEntity.Recovered;
 import io.balsa.persistence.ClassicEntity.Rejected;
 import io.balsa.persistence.ClassicEntity.Stored;
+import io.balsa.persistence.machine.Inspection.Erase;
+import io.balsa.persistence.machine.JournalMachine;
 import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import java.io.NotSerializableException;
 import java.nio.file.Path;

@@ -11,9 +11,13 @@ import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.ShowSnapshots;
 import io.balsa.persistence.machine.JournalMachine;
 import io.balsa.typed.TypedClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.journal.Tagged;
@@ -38,6 +42,19 @@ final class JournalRollbackTest {
         return JournalMachine.client(Balsa.get(system));
     }
 
+    /** Returns the node's log as text, in which the names of the commands can be found. */
+    private static String logIn(Path folder) throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile)
+                    .filter(one -> one.toString().contains("log"))
+                    .toList()) {
+                all.append(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", ""));
+            }
+        }
+        return all.toString();
+    }
+
     @Test
     void theStateMachineWaitsForTheFormatLevelAndEntitiesWorkWithBothVersions(@TempDir Path folder) throws Exception {
         system = Applications.start(folder, "raft.format-level = 7");
@@ -45,6 +62,7 @@ final class JournalRollbackTest {
         ann.act(actor -> actor.saveSnapshot("state")).expect(SaveSnapshotSuccess.class);
         ann.persist("two");
         assertThat(ClassicEntity.recover(system, "ann").recovered().events()).containsExactly("two");
+        assertThat(logIn(folder)).contains("Append ").doesNotContain("AppendAll");
         assertThatThrownBy(() -> join(journal().submit(new Erase("ann")))).hasMessageContaining("runs version 1");
         PekkoApplications.stop(system);
 

@@ -93,7 +93,9 @@ final class EntityLog {
     /** Returns whether an entry of another journal can be stored, with its offset if that is kept. */
     boolean takes(StoreView view, Stored original, boolean keepsOffset) {
         return layout.accepts(original.entry())
-                && !(keepsOffset && (layout.collides(view, original) || ids.get(view, original.offset()).isPresent()));
+                && !(keepsOffset
+                        && (layout.collides(view, original)
+                                || ids.get(view, original.offset()).isPresent()));
     }
 
     /** Gives entries the next offsets. */

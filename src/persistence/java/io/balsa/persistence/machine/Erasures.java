@@ -1,9 +1,9 @@
 package io.balsa.persistence.machine;
 
-import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.persistence.machine.EntityLog.Head;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Erased;
@@ -103,7 +103,8 @@ final class Erasures {
 
     /** Returns whether a reader has a state or events from before an erasure. */
     boolean covers(StoreView view, ReadEvents read) {
-        return read.after() > 0 && read.after() < erased.get(view, read.persistenceId()).orElse(0L);
+        return read.after() > 0
+                && read.after() < erased.get(view, read.persistenceId()).orElse(0L);
     }
 
     Criteria visible(StoreView view, Criteria all) {

@@ -1,8 +1,8 @@
 package io.balsa.persistence.machine;
 
-import io.balsa.persistence.machine.HistoryRequests.Deleted;
 import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
+import io.balsa.persistence.machine.HistoryRequests.Deleted;
 import io.balsa.persistence.machine.HistoryRequests.Highest;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;

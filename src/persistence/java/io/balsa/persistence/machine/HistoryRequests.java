@@ -134,7 +134,8 @@ public final class HistoryRequests {
      *
      * @param isErased whether the event before the page belongs to a history that was erased
      */
-    public record Rows(List<byte[]> items, long reached, long newest, long generation, boolean isErased) implements Page<byte[]> {}
+    public record Rows(List<byte[]> items, long reached, long newest, long generation, boolean isErased)
+            implements Page<byte[]> {}
 
     /** A page of persistence ids. */
     public record Ids(List<String> items, long reached, long newest) implements Page<String> {}

@@ -1,6 +1,5 @@
 package io.balsa.persistence.machine;
 
-import java.util.Set;
 import io.balsa.InternalApi;
 import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
@@ -10,6 +9,7 @@ import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The commands and queries of an import, and their replies. */
 @InternalApi
@@ -61,7 +61,10 @@ public final class ImportRequests {
                         stored.offset() >= 0 && stored.offset() < Offsets.LOWEST_BASE,
                         "an offset of another journal must be between 0 and 2 to the 49th");
             }
-            List<Long> kept = entries.stream().map(Stored::offset).filter(offset -> offset != NO_OFFSET).toList();
+            List<Long> kept = entries.stream()
+                    .map(Stored::offset)
+                    .filter(offset -> offset != NO_OFFSET)
+                    .toList();
             HistoryRequests.require(Set.copyOf(kept).size() == kept.size(), "two events have one offset");
             HistoryRequests.require(kind == Kind.EVENTS || entries.size() == 1, "an entity has one durable state");
         }

@@ -1,12 +1,12 @@
 package io.balsa.persistence.machine;
 
-import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import io.balsa.persistence.machine.EntityLog.Head;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
 import io.balsa.persistence.machine.ImportRequests.BeginCopy;
 import io.balsa.persistence.machine.ImportRequests.BeginImport;
 import io.balsa.persistence.machine.ImportRequests.Copied;
 import io.balsa.persistence.machine.ImportRequests.CopyEntries;
+import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import io.balsa.persistence.machine.ImportRequests.EndCopy;
 import io.balsa.persistence.machine.ImportRequests.EndImport;
 import io.balsa.persistence.machine.ImportRequests.IsClosed;
@@ -85,7 +85,8 @@ final class Imports {
             return true;
         }
         first.delete(store, OPEN);
-        FirstRows<StoreView.Entry> step = FirstRows.of(store.withPrefix(new byte[0]).iterator(), row -> row.value().length);
+        FirstRows<StoreView.Entry> step =
+                FirstRows.of(store.withPrefix(new byte[0]).iterator(), row -> row.value().length);
         step.rows().forEach(row -> store.delete(row.key()));
         if (!step.isAll()) {
             first.put(store, OPEN, DISCARDING);
@@ -94,7 +95,10 @@ final class Imports {
     }
 
     private Optional<Long> end(Store store, EndImport end) {
-        if (isDiscarding(store) || first.get(store, OPEN).filter(count -> count != end.entities()).isPresent()) {
+        if (isDiscarding(store)
+                || first.get(store, OPEN)
+                        .filter(count -> count != end.entities())
+                        .isPresent()) {
             return Optional.empty();
         }
         first.delete(store, OPEN);
@@ -131,7 +135,10 @@ final class Imports {
         long highest = history.head(store, id).highest();
         boolean follows = copy.kind() == Kind.EVENTS ? entry.sequenceNr() > highest : highest == 0;
         boolean fits = copy.entries().stream().allMatch(one -> history.takes(store, one, keepsOffset(store, one)));
-        if (!follows || !fits || isDiscarding(store) || !copies.get(store, id).equals(Optional.of(unfinished(store, id)))) {
+        if (!follows
+                || !fits
+                || isDiscarding(store)
+                || !copies.get(store, id).equals(Optional.of(unfinished(store, id)))) {
             return false;
         }
         copy.entries().forEach(stored -> add(store, copy, stored));

@@ -1,13 +1,13 @@
 package io.balsa.persistence.machine;
 
-import io.balsa.persistence.machine.HistoryRequests.Rows;
-import io.balsa.persistence.machine.HistoryRequests.Page;
 import io.balsa.InternalApi;
 import io.balsa.client.ConnectionSource;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.VersionedByLevel;
 import io.balsa.persistence.machine.HistoryRequests.AppendAll;
+import io.balsa.persistence.machine.HistoryRequests.Page;
 import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
+import io.balsa.persistence.machine.HistoryRequests.Rows;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Erased;
 import io.balsa.persistence.machine.Inspection.Result;
@@ -72,7 +72,9 @@ public final class JournalMachine extends NextDiskVersion implements VersionedBy
     protected DiskHandlers handlers() {
         return imports.addedTo(histories.addedTo(newHandlers()))
                 .onCommand(AppendAll.class, (store, all) -> histories.append(store, all.generation(), all.writes()))
-                .onQuery(ReadEvents.class, (view, read) -> events.read(histories.open(view), read, erasures.covers(view, read)))
+                .onQuery(
+                        ReadEvents.class,
+                        (view, read) -> events.read(histories.open(view), read, erasures.covers(view, read)))
                 .readyWhen(ReadEvents.class, (view, read) -> events.hasNews(view, read.persistenceId(), read.after()))
                 .onQuery(Recover.class, this::recover)
                 .onCommandWithEffect(Erase.class, this::erase)

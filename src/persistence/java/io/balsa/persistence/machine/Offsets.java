@@ -2,12 +2,12 @@ package io.balsa.persistence.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.function.Supplier;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
 import io.balsa.typed.Table;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Counts the offsets of a history, so that an offset never means another entry.
@@ -59,7 +59,8 @@ final class Offsets {
     }
 
     private static long baseFrom(String seed) {
-        return LOWEST_BASE + (UUID.nameUUIDFromBytes(seed.getBytes(UTF_8)).getLeastSignificantBits() & (LOWEST_BASE - 1));
+        return LOWEST_BASE
+                + (UUID.nameUUIDFromBytes(seed.getBytes(UTF_8)).getLeastSignificantBits() & (LOWEST_BASE - 1));
     }
 
     /** Notes an offset that an import has kept. */

@@ -40,11 +40,7 @@ final class Attempt<O, E> extends InternalProjectionState<O, E> {
         private volatile Ownership<O> claim;
         private volatile Optional<ViewWriter<O, E>> view;
 
-        Writer(
-                OffsetStore<O> store,
-                Definition<O, E> definition,
-                Supplier<Ownership<O>> claiming,
-                long commandBytes) {
+        Writer(OffsetStore<O> store, Definition<O, E> definition, Supplier<Ownership<O>> claiming, long commandBytes) {
             this.store = store;
             this.definition = definition;
             this.claiming = claiming;

@@ -53,8 +53,7 @@ public final class BalsaProjection<O, E> implements Projection<E> {
      * Creates a projection whose handler has effects elsewhere. After a failure, the envelopes since the last saved
      * offset are handled again.
      *
-     * @param handler returns a new handler for each start, which may be a {@code StatefulHandler} or {@code
-     *     ActorHandler}
+     * @param handler returns a new handler for each start, which may be a {@code StatefulHandler}
      */
     public static <O, E> BalsaProjection<O, E> atLeastOnce(
             ProjectionId id, SourceProvider<O, E> source, Supplier<Handler<E>> handler) {
@@ -68,8 +67,8 @@ public final class BalsaProjection<O, E> implements Projection<E> {
             scala.Function0<org.apache.pekko.projection.scaladsl.Handler<E>> handler) {
         AtLeastOnce byConfiguration = new AtLeastOnce(Option.empty(), Option.empty(), Option.empty());
         Optional<HandlerStrategy> effects = Optional.of(new SingleHandlerStrategy<>(handler));
-        return new BalsaProjection<>(
-                new Definition<>(id, source, effects, Optional.empty(), byConfiguration, silent(), Optional.empty(), Optional.empty()));
+        return new BalsaProjection<>(new Definition<>(
+                id, source, effects, Optional.empty(), byConfiguration, silent(), Optional.empty(), Optional.empty()));
     }
 
     /**
@@ -87,7 +86,14 @@ public final class BalsaProjection<O, E> implements Projection<E> {
             org.apache.pekko.projection.scaladsl.SourceProvider<O, E> source,
             View.Handler<E> handler) {
         return new BalsaProjection<>(new Definition<>(
-                id, source, Optional.empty(), Optional.of(handler), OF_A_VIEW, silent(), Optional.empty(), Optional.empty()));
+                id,
+                source,
+                Optional.empty(),
+                Optional.of(handler),
+                OF_A_VIEW,
+                silent(),
+                Optional.empty(),
+                Optional.empty()));
     }
 
     /** Java does not see that an observer of all objects is one of each type. */

@@ -95,16 +95,15 @@ final class OffsetStore<O> {
 
     private ProjectionRecord recordIn(Optional<String> stored) {
         return stored.map(json -> ProjectionRecord.of(key(), json))
-                .orElseGet(() -> new ProjectionRecord(initial.map(offset -> reached(offset, Optional.empty())), false, ""));
+                .orElseGet(() ->
+                        new ProjectionRecord(initial.map(offset -> reached(offset, Optional.empty())), false, ""));
     }
 
     /** Changes the progress, and returns its new JSON. */
     String update(UnaryOperator<ProjectionRecord> change) {
         while (true) {
             Optional<String> before = json();
-            String next = change.apply(
-                            recordIn(before))
-                    .json();
+            String next = change.apply(recordIn(before)).json();
             if (before.isPresent() ? progress.replace(name, before.get(), next) : progress.putIfAbsent(name, next)) {
                 return next;
             }

@@ -134,8 +134,9 @@ final class MemberChecks {
                 "cluster",
                 "the state machine " + machine + " stays at version " + running
                         + ", although a member supports a newer one",
-                "start all members of the cluster with the new code, and without raft.format-level; "
-                        + view.command("status shows what each supports"))));
+                "start all members of the cluster with the new code; "
+                        + view.command("status shows what each supports")
+                        + ". The journal of Persistence also waits for the newest format level")));
     }
 
     private void checkSilent(Node node) {

@@ -7,10 +7,9 @@ import static io.balsa.persistence.machine.JournalMachineTest.save;
 import static io.balsa.persistence.machine.SnapshotRequests.NEW_UPLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
+import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Kind;
 import io.balsa.persistence.machine.Inspection.ListIds;
@@ -21,6 +20,7 @@ import io.balsa.persistence.machine.SnapshotRequests.Recover;
 import io.balsa.persistence.machine.SnapshotRequests.SnapshotAndEvents;
 import io.balsa.testkit.MachineTestKit;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -62,7 +62,8 @@ final class ErasuresTest {
         erase("ann");
 
         assertThat(kit.runCommand(append("ann", 3, 3, 1)).stored()).isFalse();
-        assertThat(List.of(2, 3, 4)).allMatch(number -> kit.runCommand(save(number, NEW_UPLOAD)).isEmpty());
+        assertThat(List.of(2, 3, 4))
+                .allMatch(number -> kit.runCommand(save(number, NEW_UPLOAD)).isEmpty());
         assertThat(kit.runQuery(new ReadEvents("ann", 2, 9)).isErased()).isTrue();
 
         assertThat(recovery().events().orElseThrow().newest()).isEqualTo(3);

@@ -6,8 +6,6 @@ import static io.balsa.persistence.machine.JournalMachineTest.red;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.LongStream;
-import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
 import io.balsa.persistence.machine.HistoryRequests.Index;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
@@ -18,12 +16,14 @@ import io.balsa.persistence.machine.HistoryRequests.Written;
 import io.balsa.persistence.machine.ImportRequests.BeginCopy;
 import io.balsa.persistence.machine.ImportRequests.BeginImport;
 import io.balsa.persistence.machine.ImportRequests.CopyEntries;
+import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import io.balsa.persistence.machine.ImportRequests.EndImport;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Kind;
 import io.balsa.persistence.machine.Inspection.Result;
 import io.balsa.testkit.MachineTestKit;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ImportsTest {

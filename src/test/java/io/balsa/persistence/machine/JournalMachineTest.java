@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.persistence.machine.SnapshotRequests.Recover;
 import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.AppendAll;
@@ -30,6 +29,7 @@ import io.balsa.persistence.machine.SnapshotRequests.Criteria;
 import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
 import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
 import io.balsa.persistence.machine.SnapshotRequests.Header;
+import io.balsa.persistence.machine.SnapshotRequests.Recover;
 import io.balsa.persistence.machine.SnapshotRequests.SaveSnapshot;
 import io.balsa.testkit.MachineTestKit;
 import java.time.Duration;
