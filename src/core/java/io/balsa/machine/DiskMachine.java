@@ -124,7 +124,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
     @Override
     public final BooleanSupplier readyFor(byte[] query) {
         return new BooleanSupplier() {
-            /** What the condition has read when it did not hold. */
+            // What the condition has read when it did not hold.
             private ReadSet reads;
 
             private int version;

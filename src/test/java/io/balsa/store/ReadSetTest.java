@@ -3,6 +3,7 @@ package io.balsa.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ final class ReadSetTest {
         ReadSet key = after(view -> view.get(bytes("b")));
         ReadSet range = after(view -> view.range(bytes("m"), bytes("p")));
 
-        for (String other : "a b0 l p".split(" ")) {
+        for (String other : List.of("a", "b0", "l", "p")) {
             put(other);
             assertThat(key.isCurrent() && range.isCurrent()).as(other).isTrue();
         }

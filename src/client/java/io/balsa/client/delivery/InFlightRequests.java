@@ -35,8 +35,6 @@ public final class InFlightRequests {
     /** The server that has every open request, for the same reason; null if there is none, or that is unknown. */
     private Endpoint withAll;
 
-    private final Runnable forgetWithAll = () -> withAll = null;
-
     private long requests;
 
     /** One message to one server for a request. */
@@ -74,7 +72,7 @@ public final class InFlightRequests {
 
     private void add(PendingRequest pending) {
         open.add(pending);
-        pending.whenUnsent(forgetWithAll);
+        pending.whenUnsent(() -> withAll = null);
         if (pending instanceof CommandBatch batch) {
             batches.add(batch);
         }

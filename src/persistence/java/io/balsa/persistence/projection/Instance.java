@@ -94,7 +94,7 @@ final class Instance<O, E> implements RunningProjection, RunningProjectionManage
     private Ownership<O> claim() {
         if (alive.isEmpty()) {
             alive = Optional.of(store.register(name, RUNNING));
-            ended.whenComplete((done, failure) -> alive.ifPresent(Registration::closeAsync));
+            ended.minimalCompletionStage().thenRun(() -> alive.ifPresent(Registration::closeAsync));
         }
         String json = store.update(before -> {
             boolean isOthers = !before.owner().isEmpty() && !before.owner().equals(name);
