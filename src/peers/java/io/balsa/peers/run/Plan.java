@@ -57,7 +57,7 @@ public final class Plan {
     @Option(
             names = "--gigabytes",
             paramLabel = "N",
-            description = "Makes persistence fill one node instead, and compare its restart with an empty node's.")
+            description = "Makes persistence fill one node instead, and compare it with an empty node.")
     private Optional<Integer> gigabytes = Optional.empty();
 
     public void check() {

@@ -92,8 +92,8 @@ public final class PersistenceSuite {
             applications.get(cluster).prepare("openIdleQueries 1000");
             applications.get(cluster).measure("write 4", plan.turn());
         }
-        compare("events of 1,000 entities, beside 1,000 idle live queries by id", "write 1000");
-        compare("events of one entity, beside the same queries", "write 1");
+        compare("events of one entity, beside 1,000 idle live queries by id", "write 1");
+        compare("events of 1,000 entities, beside the same queries", "write 1000");
     }
 
     /** A variant may be a release without projections. */
