@@ -90,6 +90,10 @@ public record HostedMachine(
         return timed.isPresent() ? timed.get().nextExpiry() : SessionMachine.NEVER;
     }
 
+    public boolean isVersionedByLevel() {
+        return code instanceof VersionedByLevel;
+    }
+
     public int oldestVersion() {
         return versioned.map(Versioned::oldestVersion).orElse(1);
     }

@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
 
 /** One attempt of an import. It copies each entity, and then compares it with the other journal again. */
@@ -42,7 +41,7 @@ final class ImportRun {
         this.client = JournalClient.of(system);
         this.snapshots = new Snapshots(system);
         this.payloads = new Payloads(system);
-        this.log = Logging.getLogger(system, JournalImport.class);
+        this.log = system.log();
     }
 
     /** Returns the newest offset of Balsa's events. */

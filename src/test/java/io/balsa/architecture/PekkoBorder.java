@@ -22,7 +22,10 @@ final class PekkoBorder {
     private static final Pattern REMOVED = Pattern.compile(
             "org\\.apache\\.pekko\\.japi\\.(Creator|Effect|Function2?|Predicate|Procedure|pf\\.FI\\$\\w+)\\b");
 
-    /** The test kit has its own, so that they can keep no node from starting. */
+    /**
+     * The test kit has its own, so that they can keep no node from starting. Pekko Projection is another library, whose
+     * {@code Projection} cannot be implemented without its internals.
+     */
     @ArchTest
     static void oneClassUsesTheInternals(JavaClasses balsa) {
         assertThat(balsa.stream()
@@ -50,6 +53,8 @@ final class PekkoBorder {
         return type.getDirectDependenciesFromSelf().stream()
                 .map(Dependency::getTargetClass)
                 .filter(used -> used.getName().startsWith("org.apache.pekko."))
+                .filter(used -> !(type.getPackageName().equals("io.balsa.persistence.projection")
+                        && used.getName().startsWith("org.apache.pekko.projection.")))
                 .anyMatch(
                         used -> UNMARKED.matcher(used.getName()).matches() || used.isAnnotatedWith(InternalApi.class));
     }

@@ -1,7 +1,6 @@
 package io.balsa.role.replica;
 
 import io.balsa.machine.HostedMachines;
-import io.balsa.machine.VersionedByLevel;
 import io.balsa.machine.version.RecordedSchemas;
 import io.balsa.machine.version.SupportedVersions;
 import io.balsa.model.Configuration;
@@ -29,7 +28,7 @@ final class MachineVersions {
     private final RecordedSchemas schemas;
     private final MachineCode code;
 
-    /** The names of the machines that are {@link VersionedByLevel}. */
+    /** The names of the machines that are {@link io.balsa.machine.VersionedByLevel}. */
     private final List<String> byLevel;
 
     /** A server that joins records no schemas before its first entry, so that it can still get the right code. */
@@ -48,7 +47,7 @@ final class MachineVersions {
         this.supported = new SupportedVersions(code.described().versions());
         this.code = code.described();
         this.byLevel = HostedMachines.of(code.machine()).versioned().entrySet().stream()
-                .filter(machine -> machine.getValue().code() instanceof VersionedByLevel)
+                .filter(machine -> machine.getValue().isVersionedByLevel())
                 .map(Map.Entry::getKey)
                 .toList();
         node.log()

@@ -19,7 +19,7 @@ public final class HistoryRequests {
 
     /** Why a closed journal refuses a request. */
     public static final String IMPORT_IS_OPEN =
-            "an import into this journal is unfinished: run it to its end, or discard it, before the application starts";
+            "an import into this journal is unfinished: complete or discard it before the application starts";
 
     private HistoryRequests() {}
 

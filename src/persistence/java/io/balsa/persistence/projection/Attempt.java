@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.internal.HandlerStrategy;
@@ -103,7 +102,7 @@ final class Attempt<O, E> extends InternalProjectionState<O, E> {
 
     @Override
     public LoggingAdapter logger() {
-        return Logging.getLogger(system.classicSystem(), BalsaProjection.class);
+        return system.classicSystem().log();
     }
 
     @Override
