@@ -7,4 +7,4 @@ import io.balsa.InternalApi;
  * still be rolled back does not upgrade it, and a new cluster at that level runs it from the first entry on.
  */
 @InternalApi
-public interface VersionedByLevel extends Versioned {}
+public interface VersionedByLevel {}
