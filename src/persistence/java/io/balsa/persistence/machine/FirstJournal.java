@@ -1,11 +1,5 @@
 package io.balsa.persistence.machine;
 
-import io.balsa.persistence.machine.SnapshotRequests.AbortUpload;
-import io.balsa.persistence.machine.SnapshotRequests.AddPart;
-import io.balsa.persistence.machine.SnapshotRequests.DeleteSnapshots;
-import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
-import io.balsa.persistence.machine.SnapshotRequests.ReadPart;
-import io.balsa.persistence.machine.SnapshotRequests.SaveSnapshot;
 import io.balsa.typed.Codecs;
 import io.balsa.typed.DiskHandlers;
 import io.balsa.typed.TypedDiskMachine;
@@ -27,14 +21,6 @@ final class FirstJournal extends TypedDiskMachine {
 
     @Override
     protected DiskHandlers handlers() {
-        return histories
-                .addedTo(newHandlers())
-                .onCommandWithEffect(AddPart.class, snapshots::add)
-                .onCommandWithEffect(SaveSnapshot.class, snapshots::save)
-                .onCommandWithEffect(AbortUpload.class, snapshots::abort)
-                .onCommandWithEffect(DeleteSnapshots.class, snapshots::delete)
-                .onTimer(SnapshotTables.Discard.class, snapshots::onTimer)
-                .onQuery(FindSnapshot.class, snapshots::find)
-                .onQuery(ReadPart.class, snapshots::read);
+        return snapshots.addedTo(histories.addedTo(newHandlers()));
     }
 }

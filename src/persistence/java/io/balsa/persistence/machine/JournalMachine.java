@@ -22,15 +22,15 @@ import io.balsa.store.StoreView;
 import io.balsa.typed.Codecs;
 import io.balsa.typed.DiskHandlers;
 import io.balsa.typed.Effect;
-import io.balsa.typed.NextDiskVersion;
 import io.balsa.typed.TypedClient;
+import io.balsa.typed.TypedDiskMachine;
 import java.util.Optional;
 
 /**
  * The state machine that stores the events, snapshots and durable states of Pekko Persistence. Every node must run it
  * under the name {@value #NAME}, usually through {@code raft.machines.journal}.
  */
-public final class JournalMachine extends NextDiskVersion implements VersionedByLevel {
+public final class JournalMachine extends TypedDiskMachine implements VersionedByLevel {
     /** The name under which the plug-ins address this state machine. */
     public static final String NAME = "journal";
 
@@ -54,9 +54,7 @@ public final class JournalMachine extends NextDiskVersion implements VersionedBy
     private final Histories histories = new Histories(events, states, imports::isOpen);
 
     /** Creates the state machine with nothing applied to it. */
-    public JournalMachine() {
-        super(new FirstJournal());
-    }
+    public JournalMachine() {}
 
     /** Returns a client for the requests of {@link Inspection}. */
     public static TypedClient client(ConnectionSource cluster) {
@@ -64,13 +62,14 @@ public final class JournalMachine extends NextDiskVersion implements VersionedBy
     }
 
     @Override
-    protected void migrate(Store store) {
-        offsets.endVersion1(store);
+    protected Codecs codecs() {
+        return CODECS;
     }
 
     @Override
     protected DiskHandlers handlers() {
-        return imports.addedTo(histories.addedTo(newHandlers()))
+        return imports.addedTo(snapshots.addedTo(histories.addedTo(newHandlers())))
+                .after(new FirstJournal(), (_, store) -> offsets.endVersion1(store))
                 .onCommand(AppendAll.class, (store, all) -> histories.append(store, all.generation(), all.writes()))
                 .onQuery(
                         ReadEvents.class,

@@ -14,6 +14,7 @@ import io.balsa.persistence.machine.SnapshotRequests.Saved;
 import io.balsa.persistence.machine.Tables.Position;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
+import io.balsa.typed.DiskHandlers;
 import io.balsa.typed.Effect;
 import io.balsa.typed.Table;
 import java.time.Duration;
@@ -45,6 +46,16 @@ final class SnapshotTables {
         snapshots = tables.declare("snapshots", Position.class, Saved.class);
         parts = tables.declare("snapshots.part", ReadPart.class, byte[].class);
         uploads = tables.declare("snapshots.upload", Long.class, Integer.class);
+    }
+
+    DiskHandlers addedTo(DiskHandlers handlers) {
+        return handlers.onCommandWithEffect(AddPart.class, this::add)
+                .onCommandWithEffect(SaveSnapshot.class, this::save)
+                .onCommandWithEffect(AbortUpload.class, this::abort)
+                .onCommandWithEffect(DeleteSnapshots.class, this::delete)
+                .onTimer(Discard.class, this::onTimer)
+                .onQuery(FindSnapshot.class, this::find)
+                .onQuery(ReadPart.class, this::read);
     }
 
     Effect<Object, Optional<Long>> add(Store store, AddPart part, Origin origin) {
