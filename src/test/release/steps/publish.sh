@@ -63,7 +63,7 @@ check_distribution() {
     local bill=$published/balsa/$version/balsa-$version-cyclonedx.json jar
     unpack "$work/unpacked"
     ! grep -r -F -e "$version-SNAPSHOT" "$published" "$distribution" --include='*.pom' --include='*.md' \
-        --exclude=compatibility.md || fail "the release names a snapshot"
+        --exclude=upgrade.md || fail "the release names a snapshot"
     for jar in "$distribution"/lib/*.jar; do
         [ "${jar##*/}" = "balsa-$version.jar" ] || grep -q "$(sha256sum <"$jar" | cut -c1-64)" "$bill" ||
             fail "the bill of materials lacks ${jar##*/}"

@@ -13,7 +13,7 @@ final class KeptFolders {
     private static final String PROBLEM = " is an old replica with entries that its shard may lack";
     private static final String NEXT_STEP =
             "delete it, unless other replicas were set back to old copies or have a wrong state;"
-                    + " see shards-recovery.md#a-folder-stays-after-a-move";
+                    + " see shards-operations.md#a-folder-stays-after-a-move";
 
     private final Set<Path> folders = new ConcurrentSkipListSet<>();
 

@@ -192,7 +192,7 @@ final class ShardSupervisor extends AbstractBehavior<ShardSupervisor.Command> {
         } else if (++roundsKept == ROUNDS_BEFORE_WARNING) {
             log.warn(
                     "The shard is on {}, but its folder here stays: {} has not shown the same log; see"
-                            + " shards-recovery.md",
+                            + " shards-operations.md",
                     leader.voters(),
                     leader.node());
         }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 @InternalApi
 public final class RedoReplay {
     private static final String NEXT_STEP = ". Put it back; to copy one shard, first run log repair on the original."
-            + " See The redo log in shards-recovery.md";
+            + " See The redo log in shards-operations.md";
 
     private final Disk redo;
     private final String folder;
@@ -168,7 +168,7 @@ public final class RedoReplay {
             requireNoNewer(parts, tail);
             parts.removeIf(part -> part.segment() != tail.firstIndex());
             String nextStep =
-                    "The newest entries of this shard were in " + name + "; see The redo log in shards-recovery.md";
+                    "The newest entries of this shard were in " + name + "; see The redo log in shards-operations.md";
             new LogRecovery(shard, storageId, 0, committed).checkTail(tail, withParts(tail, parts), nextStep);
             tail.restore(parts);
         }
@@ -221,7 +221,7 @@ public final class RedoReplay {
             return new Content(id, blocks, tornAfter(blocks, bytes));
         } catch (CorruptionException damage) {
             throw new CorruptionException(
-                    name, damage.offset(), damage.reason() + "; see The redo log in shards-recovery.md");
+                    name, damage.offset(), damage.reason() + "; see The redo log in shards-operations.md");
         }
     }
 

@@ -16,6 +16,6 @@
  * {@code FirstSteps} prints how to use this node. {@code HealthCheck} is a program of its own, for the container image.
  *
  * <p>{@code ExitReason} keeps the first reason for the end, and {@code NodeExitCode} is the number that the process
- * returns for it. {@code exit-codes.md} of the manual explains these numbers to operators.
+ * returns for it. {@code troubleshooting.md} of the manual explains these numbers to operators.
  */
 package io.balsa.launcher;

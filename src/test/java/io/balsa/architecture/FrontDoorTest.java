@@ -29,7 +29,7 @@ final class FrontDoorTest {
     @ArchTest
     static void theManualListsExactlyTheOtherPublicClasses(JavaClasses balsa) throws IOException {
         String overview = Files.readString(OVERVIEW);
-        String page = SitePages.read("low-level.md");
+        String page = SitePages.read("pekko.md");
         List<String> listed = NAME.matcher(page.substring(page.indexOf("\n|"), page.indexOf("\n## ")))
                 .results()
                 .map(name -> name.group(1))
@@ -37,7 +37,7 @@ final class FrontDoorTest {
 
         assertThat(ofBalsaItself(balsa).filter(type -> type.isTopLevelClass() && !isIn(overview, type)))
                 .extracting(JavaClass::getSimpleName)
-                .as("add a new public class to overview.html, or to the table of low-level.md")
+                .as("add a new public class to overview.html, or to the table of pekko.md")
                 .containsExactlyInAnyOrderElementsOf(listed);
     }
 

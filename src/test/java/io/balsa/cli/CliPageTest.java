@@ -27,7 +27,7 @@ final class CliPageTest {
             *This page is generated from the help of the verbs. The build fails when it is out of date.*
 
             `bin/client.sh VERB` finds the leader, sends the request, and exits with an
-            [exit code](exit-codes.md#client). This page explains each verb (subcommand) of this CLI, as
+            [exit code](troubleshooting.md#client). This page explains each verb (subcommand) of this CLI, as
             `bin/client.sh help VERB` does, and then [the other programs](#other-programs) in `bin/`.
 
             If you name no cluster, the client contacts the example cluster or a development node on this host. It

@@ -42,7 +42,7 @@ final class ExamplePagesTest {
         "coordination.md, CoordinationExampleTest, values",
         "coordination.md, CoordinationExampleTest, stages",
         "coordination.md, CoordinationExampleTest, readers",
-        "low-level.md, ../it/pekko/ApplicationIT, observer",
+        "pekko.md, ../it/pekko/ApplicationIT, observer",
         "coming-from.md, MigrationRecipes, latch",
         "coming-from.md, MigrationRecipes, both",
         "coordination.md, Invoices, storage",
@@ -68,9 +68,9 @@ final class ExamplePagesTest {
         "tutorial.md, Teller",
         "tutorial.md, BankV2",
         "state-machines.md, Auction",
-        "shards-tutorial.md, Wallets",
-        "shards-tutorial.md, WalletApp",
-        "shards-tutorial.md, MovingWallets",
+        "shards.md, Wallets",
+        "shards.md, WalletApp",
+        "shards.md, MovingWallets",
         "state-machines.md, WorkQueueV2",
         "tutorial.md, WorkQueue",
         "tutorial.md, Worker",
@@ -83,7 +83,7 @@ final class ExamplePagesTest {
         "pekko.md, Starts",
         "persistence.md, Cart",
         "coming-from.md, References",
-        "low-level.md, ShopSystem"
+        "pekko.md, ShopSystem"
     })
     void showsTheWholeFile(String page, String file) throws IOException {
         String code = Files.readString(Path.of("src/test/java/io/balsa/example", file + ".java"))

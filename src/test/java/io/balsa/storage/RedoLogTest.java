@@ -76,7 +76,7 @@ final class RedoLogTest {
 
         assertThatThrownBy(() -> TestFolder.open(shard.syncedCopy().among(name -> Optional.empty())))
                 .isInstanceOf(CorruptionException.class)
-                .hasMessageContainingAll("../main.redo/redo.log, which is missing", "shards-recovery.md");
+                .hasMessageContainingAll("../main.redo/redo.log, which is missing", "shards-operations.md");
     }
 
     @Test
@@ -113,7 +113,7 @@ final class RedoLogTest {
 
         assertThatThrownBy(() -> new RedoReplay(node.redo(), ScriptedJournals.REDO).completeIfMarked(left))
                 .isInstanceOf(CorruptionException.class)
-                .hasMessageContainingAll("lacks entry (8@", "../main.redo/redo.log", "shards-recovery.md");
+                .hasMessageContainingAll("lacks entry (8@", "../main.redo/redo.log", "shards-operations.md");
 
         assertThat(left.operations()).isZero();
         assertThatThrownBy(() -> TestFolder.open(left)).hasMessageContaining("lacks entry (8@");

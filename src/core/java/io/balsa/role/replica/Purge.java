@@ -121,7 +121,7 @@ final class Purge {
                 .map(alarm -> alarm.problem() + "; " + alarm.nextStep())
                 .findFirst()
                 .or(() -> keptRedoLog.map(file -> file + " in its data folder may have the only copy of some entries;"
-                        + " see shards-recovery.md#the-redo-log"));
+                        + " see shards-operations.md#the-redo-log"));
     }
 
     /** See {@link io.balsa.role.state.Replica#takeCleanSnapshot}. */

@@ -320,7 +320,7 @@ public final class BackupTools {
         if (!BackupFolder.shardingIn(summary).layouts().isEmpty()) {
             console.output()
                     .remark("warning: this is only the group " + summary.head().group()
-                            + ", without its shards; see shards-recovery.md");
+                            + ", without its shards; see shards-operations.md");
         }
     }
 

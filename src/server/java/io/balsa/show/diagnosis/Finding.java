@@ -38,7 +38,7 @@ public record Finding(
         FOLDER_LOST(Scope.GROUP),
         // Too few voters answer, or the leader reaches too few. Start the nodes or [pods](kubernetes.md#alerts), and
         // check the network. [Recover](backup.md#the-loss-of-a-majority) only if they are permanently lost; shards
-        // need [other steps](shards-recovery.md).
+        // need [other steps](shards-operations.md#disaster-recovery-with-shards).
         NO_QUORUM(Scope.GROUP),
         // The cluster or a shard commits nothing. If a majority is up, wait a few seconds and ask again.
         NO_LEADER(Scope.GROUP),
@@ -131,13 +131,13 @@ public record Finding(
         // A clock differs from the others. Use NTP, because [dates](state-machines.md#dates) and their timers follow
         // the clocks of the voters.
         CLOCK_DRIFT(Scope.NODE),
-        // Finish the upgrade of [Balsa](compatibility.md#upgrading-a-cluster) or of
+        // Finish the upgrade of [Balsa](upgrade.md#upgrading-a-cluster) or of
         // [your state machine](state-machines.md#versions).
         VERSION_MIX(Scope.GROUP),
         // Finish [moving the key-value store](deploy.md#moving-the-key-value-store).
         STORE_MIX(Scope.GROUP),
         // The node keeps the folder of a shard that has moved away.
-        // [Delete it](shards-recovery.md#a-folder-stays-after-a-move) if the shard has all your data.
+        // [Delete it](shards-operations.md#a-folder-stays-after-a-move) if the shard has all your data.
         FOLDER_KEPT(Scope.NODE);
 
         private final Scope scope;

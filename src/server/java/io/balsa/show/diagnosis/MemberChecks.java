@@ -95,7 +95,7 @@ final class MemberChecks {
 
     /** The steps for a single group would empty folders that may be the only copies of shards. */
     private String recoveryPage() {
-        return view.hasShards() || ShardSet.mayBeShard(view.group()) ? "shards-recovery.md" : "backup.md";
+        return view.hasShards() || ShardSet.mayBeShard(view.group()) ? "shards-operations.md" : "backup.md";
     }
 
     private Finding noLeader(boolean majority) {

@@ -200,7 +200,7 @@ final class OneAdministrationIT {
                                 missing.size() == 2 && !missing.toString().contains("node-1")));
         assertThat(nodes.get(1, "/api/v1/diagnosis").json().get("findings"))
                 .filteredOn(finding -> finding.get("kind").asText().equals("no-quorum"))
-                .allMatch(finding -> finding.get("next").asText().contains("shards-recovery.md"))
+                .allMatch(finding -> finding.get("next").asText().contains("shards-operations.md"))
                 .map(finding -> finding.get("where").asText())
                 .containsExactlyInAnyOrder("cluster", "6 shards of accounts");
     }

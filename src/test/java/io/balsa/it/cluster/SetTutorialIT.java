@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plays shards-tutorial.md: one node, then three, then five, and the loss of the first, all under load. */
+/** Plays shards.md: one node, then three, then five, and the loss of the first, all under load. */
 final class SetTutorialIT {
     private final List<Integer> ports = Ports.free(5);
     private final List<Raft> nodes = new ArrayList<>();

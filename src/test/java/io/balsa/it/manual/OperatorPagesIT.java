@@ -87,7 +87,7 @@ final class OperatorPagesIT {
     void importBackupAndRecovery() throws Exception {
         startThree("raft.http.embedded = on", "raft.priority = 0");
         example.page("monitoring.md").showWhen("8051/ready", answer -> answer.contains("\"reasons\":[]"));
-        exportAndImport(example.page("import.md"));
+        exportAndImport(example.page("backup.md"));
 
         PageCommands page = example.page("backup.md");
         page.names().files(folder, "shop.backup", "download.tmp", "restored", "survivor.conf", "data/node-1/main");

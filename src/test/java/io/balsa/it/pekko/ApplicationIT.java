@@ -42,10 +42,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Pekko application with a node in it, as the page low-level.md shows it. */
+/** A Pekko application with a node in it, as the page pekko.md shows it. */
 @Tag("light")
 final class ApplicationIT {
-    private static final Path PAGE = Path.of("src/site/markdown/low-level.md");
+    private static final Path PAGE = Path.of("src/site/markdown/pekko.md");
     private static final Pattern CONF = Pattern.compile("```hocon\\n(# application.conf.*?)```", Pattern.DOTALL);
     private static final int LARGE = 900_000;
 

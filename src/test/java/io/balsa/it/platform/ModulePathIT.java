@@ -90,7 +90,7 @@ final class ModulePathIT {
 
     private static String ofManual() throws IOException {
         return Pattern.compile("(?s)open module shop \\{.*?}")
-                .matcher(SitePages.read("platforms.md"))
+                .matcher(SitePages.read("embedding.md"))
                 .results()
                 .findFirst()
                 .orElseThrow()
