@@ -203,7 +203,7 @@
  *   a test checks timers, waiters and events    testkit.MachineTestKit; in a simulation sim.effects.EffectModel
  *   a test crashes or cuts off a real node      testkit.TestCluster, testkit.TestNode, testkit.MessageFilter
  *
- * Changes; src/site/markdown/contributing.md has the steps
+ * Changes; src/site/markdown/contributing.md has the rules
  *   add a verb to the command line              cli.Verbs has the list; cli.KeyValueVerbs is an example
  *   add an admin request                        protocol.AdminQuestion has the list
  *   add an ability of state machines            an interface in machine, and a component of machine.HostedMachine

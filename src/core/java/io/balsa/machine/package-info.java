@@ -19,5 +19,9 @@
  * snapshot  when a snapshot is due (§7), and the actor that writes it
  * codec     the bytes of the built-in machines
  * </pre>
+ *
+ * <p>If the call of a new ability may change a user's state, the test kit's {@code StepRecorder} must record it, or
+ * replays omit it. {@code HostedMachines} knows one format level for all named state machines, so a new built-in one
+ * needs a rule of its own there.
  */
 package io.balsa.machine;

@@ -20,9 +20,6 @@ final class PageClassesTest {
     /** As in {@code role.Leader#onSubmit}. */
     private static final String QUALIFIED = "`((?:[a-z]+\\.)+[A-Z]\\w+)(?:#(\\w+))?`";
 
-    /** As in {@code role/Role}, a file of a recipe. */
-    private static final String FILE = "`((?:[a-z]+/)+[A-Z]\\w+)(?:#(\\w+))?`";
-
     /** As in {@code LeaseReadsTest}. */
     private static final String TEST = "`(\\w+(?:Test|IT))(?:#(\\w+))?`";
 
@@ -34,7 +31,7 @@ final class PageClassesTest {
         "architecture.md, " + QUALIFIED,
         "decisions.md, " + QUALIFIED,
         "verification.md, " + TEST,
-        "contributing.md, " + FILE,
+        "contributing.md, " + QUALIFIED,
         "contributing.md, " + TEST
     })
     void everyNamedClassIsThere(String page, String name) throws IOException {

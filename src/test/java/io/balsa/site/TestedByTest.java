@@ -17,9 +17,6 @@ final class TestedByTest {
     /** The first cell of a row whose second cell begins with a test. */
     private static final String TESTED = "^\\| ([^|]+) \\| `\\w+(?:Test|IT)\\b";
 
-    /** The flags of the build, and the rule for measurements. */
-    private static final List<String> DECISIONS_WITHOUT_TESTS = List.of("29", "62");
-
     @Test
     void everyGuaranteeHasATest() throws IOException {
         String page = SitePages.read("guarantees.md").replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1");
@@ -32,8 +29,7 @@ final class TestedByTest {
 
     @Test
     void everyDecisionHasItsOwnNumberAndATest() throws IOException {
-        List<String> listed = new ArrayList<>(all(TESTED, section(Files.readString(LIST), "Decisions")));
-        listed.addAll(DECISIONS_WITHOUT_TESTS);
+        List<String> listed = all(TESTED, section(Files.readString(LIST), "Decisions"));
 
         assertThat(decisions()).doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(listed);
     }
