@@ -17,7 +17,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** One quota of a node with shards. It tells its {@link QuotaLedger} what the main group knows. Thread-safe. */
+/**
+ * One quota of a node with shards. It tells its {@link QuotaLedger} what the main group knows. Thread-safe.
+ *
+ * <p>Each node reserves room for each of its groups, and the group's leader writes the smallest reservation into the
+ * log, so all replicas refuse the same commands. In place of an outdated reservation, the leader uses an estimate from
+ * the reported sizes of that node's groups. A reservation is outdated if the node is down or does not hear the leader,
+ * if it keeps writes waiting for 1.5 seconds although the estimate has room, or if some groups of the node may be
+ * growing behind a split.
+ */
 final class NodeQuota implements QuotaPool {
     private static final int WARNING_PERCENT = 80;
 

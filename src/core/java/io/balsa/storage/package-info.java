@@ -25,6 +25,12 @@
  * store/work/             the engine's own files, mostly hard links to those; every start makes them anew
  * store/checkpoint/       the engine's files for the snapshot that is being written
  * store/lib/              the engine's native library
+ * store/expected          the files of a snapshot that is being received
+ * trial, store/trial-*    a test for free space; a test for hard links
+ * joining, voter          markers: the server is waiting to become a voter; this folder belongs to a voter
+ * suspended               why the server is suspended
+ * poison, poison.state    the index of a poison command; the state before it
+ * NAME.tmp                a file that is being replaced
  * </pre>
  *
  * <p>A segment is a header and batches of entries. Each batch has a {@code BatchHeader} with a checksum, which chains

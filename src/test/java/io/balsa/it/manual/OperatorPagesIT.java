@@ -72,14 +72,14 @@ final class OperatorPagesIT {
         nodes.remove(2).close();
         Files.move(folder.resolve("data/node-2"), folder.resolve("lost"));
         start(2, "raft.join = on");
-        page.show("member replace");
+        assertThat(page.run(page.block("member replace"))).contains("node-id = \"node-2\"", "join = on");
         page.run("bin/client.sh member promote node-2");
-        page.show("leader transfer");
+        assertThat(page.run("bin/client.sh leader transfer node-3")).contains("node-3");
 
         page.show("member add");
         start(4, "");
-        assertThat(page.show("member promote")).containsPattern("node-4 .* yes");
-        assertThat(page.show("member remove")).doesNotContain("node-1");
+        assertThat(page.run(page.block("member promote"))).containsPattern("node-4 .* yes");
+        assertThat(page.run(page.block("member remove"))).contains("node-2").doesNotContain("node-1");
     }
 
     /** Only node 1 stands for election, so its folder has the vote that the page shows. */
@@ -92,30 +92,31 @@ final class OperatorPagesIT {
         PageCommands page = example.page("backup.md");
         page.names().files(folder, "shop.backup", "download.tmp", "restored", "survivor.conf", "data/node-1/main");
         page.show("save shop.backup\n");
-        page.show("backup inspect");
+        assertThat(page.run(page.block("backup inspect"))).containsPattern("verdict +intact");
         stop();
         page.show("backup restore");
         Files.delete(folder.resolve("shop.backup"));
         page.names().files(folder, "data/node-3/main");
-        page.show("--data data/node-3/main");
+        assertThat(page.run(page.block("--data data/node-3/main"))).containsPattern("(?s)of +node-3 .*verdict +intact");
         page.show("log verify");
         page.save("survivor.conf");
         String planned = page.show("--dry-run");
-        assertThat(page.show("--i-accept-data-loss")).startsWith(planned).contains("the new members are entry");
+        String done = page.run(page.block("--i-accept-data-loss"));
+        assertThat(done).startsWith(planned).contains("the new members are entry");
         assertOneFolderIsShown(LAST_ENTRY);
         assertOneFolderIsShown(HISTORY);
     }
 
     /**
-     * A reader compares the outputs of {@code log verify}, the dry run and the real run. Each is rewritten only when
-     * its words change, so they could come from different runs, and {@code recover} would seem to lose entries.
+     * A reader compares the outputs of {@code log verify} and of the dry run. Each is rewritten only when its words
+     * change, so they could come from different runs, and {@code recover} would seem to lose entries.
      */
     private static void assertOneFolderIsShown(Pattern fact) throws IOException {
         List<String> shown = fact.matcher(SitePages.read("backup.md"))
                 .results()
                 .map(MatchResult::group)
                 .toList();
-        assertThat(shown).hasSize(3);
+        assertThat(shown).hasSize(2);
         assertThat(shown)
                 .as("backup.md mixes runs: empty the outputs of its commands, and run with -Dbalsa.pages=write")
                 .containsOnly(shown.get(0));
