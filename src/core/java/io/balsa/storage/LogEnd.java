@@ -77,7 +77,7 @@ final class LogEnd {
                     tail.end(),
                     "the log ends here at entry " + last + ", but was synced up to " + index
                             + " at least: its newest files"
-                            + " are missing or were set back. Put them back, or see Missing files in backup.md");
+                            + " are missing or were set back. Put them back, or see backup.md#missing-files");
         }
     }
 

@@ -28,8 +28,8 @@ import java.util.TreeMap;
  */
 final class LogRecovery {
     private static final String REPLACE_FOLDER =
-            "Move the folder aside and replace it, or run recover if no other node has the data; see A damaged disk"
-                    + " in backup.md";
+            "Move the folder aside and replace it, or run recover if no other node has the data; see"
+                    + " backup.md#a-damaged-disk";
 
     private final Disk disk;
     private final long storageId;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 @InternalApi
 public final class RedoReplay {
     private static final String NEXT_STEP = ". Put it back; to copy one shard, first run log repair on the original."
-            + " See The redo log in shards-operations.md";
+            + " See shards-operations.md#the-redo-log";
 
     private final Disk redo;
     private final String folder;
@@ -168,7 +168,7 @@ public final class RedoReplay {
             requireNoNewer(parts, tail);
             parts.removeIf(part -> part.segment() != tail.firstIndex());
             String nextStep =
-                    "The newest entries of this shard were in " + name + "; see The redo log in shards-operations.md";
+                    "The newest entries of this shard were in " + name + "; see shards-operations.md#the-redo-log";
             new LogRecovery(shard, storageId, 0, committed).checkTail(tail, withParts(tail, parts), nextStep);
             tail.restore(parts);
         }
@@ -188,7 +188,7 @@ public final class RedoReplay {
         long newest = parts.stream().mapToLong(SegmentBytes::segment).max().orElse(0);
         if (newest > tail.firstIndex()) {
             throw new CorruptionException(
-                    Segment.name(newest), 0, "the file is missing. Put it back, or see Missing files in backup.md");
+                    Segment.name(newest), 0, "the file is missing. Put it back, or see backup.md#missing-files");
         }
     }
 
@@ -221,7 +221,7 @@ public final class RedoReplay {
             return new Content(id, blocks, tornAfter(blocks, bytes));
         } catch (CorruptionException damage) {
             throw new CorruptionException(
-                    name, damage.offset(), damage.reason() + "; see The redo log in shards-operations.md");
+                    name, damage.offset(), damage.reason() + "; see shards-operations.md#the-redo-log");
         }
     }
 

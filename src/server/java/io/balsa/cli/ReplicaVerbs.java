@@ -108,8 +108,7 @@ final class ReplicaVerbs {
                     ? "a member is suspended"
                     : "the replicas differ in " + String.join(", ", result.differing());
             Advice next = result.suspended().isEmpty()
-                    ? Advice.of("client.sh diagnose says what to do; monitoring.md has the steps under"
-                            + " \"Replicas differ\"")
+                    ? Advice.of("client.sh diagnose says what to do; monitoring.md#replicas-differ has the steps")
                     : Advice.run("refill " + result.suspended().get(0) + " replaces its state by the leader's");
             return new Failure(ClientExitCode.FOUND, problem, next);
         }

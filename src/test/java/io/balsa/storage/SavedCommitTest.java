@@ -57,7 +57,7 @@ final class SavedCommitTest {
         crashAndZeroFrom(secondBatch + bytesLeftOfTheBatch);
         Map<String, String> before = TailDamage.contentsOf(disk);
 
-        assertRefused("lacks entry (20@1), which the file history records", "A damaged disk in backup.md");
+        assertRefused("lacks entry (20@1), which the file history records", "backup.md#a-damaged-disk");
 
         assertThat(TailDamage.contentsOf(disk)).isEqualTo(before);
     }

@@ -175,7 +175,7 @@ public final class MemberAddresses {
                         false,
                         "the cluster's data has " + String.join(", and ", differences),
                         "give all nodes the true addresses in raft.peers, restart them, and stop any copy of a node;"
-                                + " see Moving to other addresses in members.md"));
+                                + " see members.md#moving-to-other-addresses"));
     }
 
     private String inData(NodeId member) {

@@ -81,8 +81,8 @@ final class StoreHealth {
                         true,
                         node.id() + " takes no entries and does not vote, because its data folder "
                                 + node.settings().dataDir() + " is lost: " + loss,
-                        "run client.sh backup save FILE --with-deleted-data before you stop any node, then see A lost"
-                                + " data folder in monitoring.md"));
+                        "run client.sh backup save FILE --with-deleted-data before you stop any node, then see"
+                                + " monitoring.md#a-lost-data-folder"));
     }
 
     Optional<Alarm> roomAlarm() {

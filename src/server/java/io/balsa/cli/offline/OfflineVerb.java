@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 
 /** A verb of {@code client.sh} that works on a data folder or a backup, and asks no cluster. */
 abstract class OfflineVerb implements Callable<Integer> {
-    private static final String MANUAL = "see Disaster tools in backup.md";
+    private static final String MANUAL = "see backup.md#disaster-tools";
 
     @Spec
     private CommandSpec spec;
@@ -41,7 +41,7 @@ abstract class OfflineVerb implements Callable<Integer> {
                     ClientExitCode.CORRUPTION,
                     failure.getMessage(),
                     "check the disk, and start the node: it refills itself from the leader. The only voter of a"
-                            + " cluster needs a backup; see A damaged file in monitoring.md");
+                            + " cluster needs a backup; see monitoring.md#a-damaged-file");
         }
         if (failure instanceof CorruptionException) {
             return new Failure(
