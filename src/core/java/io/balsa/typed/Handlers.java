@@ -35,6 +35,10 @@ public final class Handlers<S> {
     /**
      * The handler of a command or timer that also needs the date. The date comes through the log, so it is the same on
      * all replicas. It has whole milliseconds, never goes back, and follows the clocks of a majority of the voters.
+     *
+     * <p>While no majority of the clocks agrees, for example with one node down and another clock wrong, the date
+     * follows log time, so a timer may be late by the length of an outage. If the state machine has no date yet, its
+     * commands wait until the clocks agree to within a minute.
      */
     @FunctionalInterface
     public interface WithDate<S, C, R> {

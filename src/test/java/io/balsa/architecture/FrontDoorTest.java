@@ -30,14 +30,15 @@ final class FrontDoorTest {
     static void theManualListsExactlyTheOtherPublicClasses(JavaClasses balsa) throws IOException {
         String overview = Files.readString(OVERVIEW);
         String page = SitePages.read("pekko.md");
-        List<String> listed = NAME.matcher(page.substring(page.indexOf("\n|"), page.indexOf("\n## ")))
+        int table = page.indexOf("\n|", page.indexOf("\n## Low level\n"));
+        List<String> listed = NAME.matcher(page.substring(table, page.indexOf("\n\n", table)))
                 .results()
                 .map(name -> name.group(1))
                 .toList();
 
         assertThat(ofBalsaItself(balsa).filter(type -> type.isTopLevelClass() && !isIn(overview, type)))
                 .extracting(JavaClass::getSimpleName)
-                .as("add a new public class to overview.html, or to the table of pekko.md")
+                .as("add a new public class to overview.html, or to the table of pekko.md#low-level")
                 .containsExactlyInAnyOrderElementsOf(listed);
     }
 

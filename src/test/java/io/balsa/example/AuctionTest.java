@@ -18,7 +18,6 @@ final class AuctionTest {
 
     @Test
     void anAuctionEndsAtItsDate() {
-        // begin dates
         MachineTestKit<Auction> kit = MachineTestKit.of(Auction::new);
         kit.setDate(Instant.parse("2030-05-01T19:00:00Z"));
         kit.runCommand(new Open(Instant.parse("2030-05-01T20:00:00Z")));
@@ -27,7 +26,6 @@ final class AuctionTest {
         kit.timePasses(Duration.ofHours(1));
         assertThat(kit.runCommand(new Bid(20))).isFalse();
         assertThat(kit.events()).containsExactly(new Sold(10));
-        // end dates
         assertThatThrownBy(() -> kit.setDate(END.minusMillis(1))).hasMessageContaining("never goes back");
     }
 

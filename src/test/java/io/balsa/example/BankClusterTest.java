@@ -46,7 +46,6 @@ final class BankClusterTest {
     }
     // end cluster
 
-    // begin upgrade
     @Test
     void theNodesAreUpgradedOneByOne(TestCluster cluster) {
         TypedClient bank = TypedClient.of(cluster.client());
@@ -61,5 +60,4 @@ final class BankClusterTest {
         assertThat(join(bank.submit(new Transfer("ann", "bob", 100)))).isFalse();
         assertThat(join(bank.read(new Balance("bob")))).isEqualTo(700);
     }
-    // end upgrade
 }

@@ -120,11 +120,9 @@ final class CoordinationExampleTest {
     @Test
     void allInOne() throws InterruptedException {
         Coordination shared = Coordination.of(raft);
-        // begin overview
         shared.election("scheduler").join("node-1", term -> jobs.start(term.fence()), lost -> jobs.stop());
         shared.map("flags").put("beta", "on", Duration.ofMinutes(10));
         shared.map("flags").watch("beta", change -> jobs.reload(change));
-        // end overview
 
         assertThat(List.of(jobs.next(), jobs.next())).containsExactlyInAnyOrder("started true", "beta on");
         shared.map("flags").remove("beta");
@@ -144,11 +142,9 @@ final class CoordinationExampleTest {
 
     @Test
     void readersShareALockAndAWriterHasItAlone() {
-        // begin readers
         SharedSemaphore prices = shared.semaphore("prices", 1000);
         Supplier<Held> readLock = () -> prices.acquire(1, Duration.ofSeconds(30));
         Supplier<Held> writeLock = () -> prices.acquire(1000, Duration.ofSeconds(30));
-        // end readers
 
         List<Held> readers = List.of(readLock.get(), readLock.get());
         assertThat(prices.tryAcquire(1000)).isEmpty();
@@ -244,9 +240,7 @@ final class CoordinationExampleTest {
 
     @Test
     void shedLock() {
-        // begin shedlock
         LockProvider provider = new BalsaLockProvider(shared);
-        // end shedlock
 
         LockConfiguration report =
                 new LockConfiguration(ClockProvider.now(), "report", Duration.ofMinutes(10), Duration.ZERO);

@@ -129,7 +129,6 @@ final class EmbeddingExampleTest {
         List<byte[]> commands = new ArrayList<>();
         int wanted = 2;
 
-        // begin subscribe
         Duration wait = Duration.ofSeconds(1);
         try (LogSubscription log = cluster.subscribe(from)) {
             while (commands.size() < wanted) {
@@ -137,7 +136,6 @@ final class EmbeddingExampleTest {
                 entries.forEach(entry -> entry.command().ifPresent(commands::add));
             }
         }
-        // end subscribe
 
         assertThat(commands).map(bytes -> new String(bytes, UTF_8)).containsExactly("first", "second");
     }
@@ -149,12 +147,10 @@ final class EmbeddingExampleTest {
         Config joining = ConfigFactory.parseMap(
                 Map.of("raft.node-id", "node-2", "raft.join", "on", "raft.peers.node-2", address));
         try (Raft second = Raft.start(joining.withFallback(config), machines())) {
-            // begin admin
             Admin admin = cluster.admin();
             CompletionStage<ClusterStatus> status = admin.add("node-2", address)
                     .thenCompose(added -> admin.promote("node-2"))
                     .thenCompose(promoted -> admin.status());
-            // end admin
             assertThat(join(status).members()).hasSize(2).allMatch(ClusterStatus.Member::voter);
 
             assertThat(join(second.admin().snapshot("node-1"))).isPositive();

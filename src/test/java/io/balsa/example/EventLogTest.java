@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** The unit tests of the machines on the page about state on disk. */
 final class EventLogTest {
-    // begin unit
     @Test
     void theUpgradeKeepsTheEvents() {
         EventLogV2 log = new EventLogV2(); // runs version 1 at first
@@ -24,7 +23,6 @@ final class EventLogTest {
         assertThat(log.queryInTest(new GetHead("cart-7"))).isEqualTo(new Head(1, 5_000));
         assertThat(log.queryInTest(new Read("cart-7", 1))).containsExactly(new Event("opened", 5_000));
     }
-    // end unit
 
     @Test
     void aReadStaysInItsStream() {

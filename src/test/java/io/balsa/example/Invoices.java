@@ -3,7 +3,6 @@ package io.balsa.example;
 import java.util.HashMap;
 import java.util.Map;
 
-// begin storage
 /** A store that refuses the writes of a holder that has lost its lock. */
 final class Invoices {
     private final Map<Integer, Long> newestFences = new HashMap<>();
@@ -16,4 +15,3 @@ final class Invoices {
         // Here it writes the invoice.
     }
 }
-// end storage

@@ -15,7 +15,6 @@ import java.util.function.LongConsumer;
 final class MigrationRecipes {
     private MigrationRecipes() {}
 
-    // begin latch
     static void countDown(SharedMap latch, String participant) {
         latch.put(participant, "done");
     }
@@ -34,9 +33,7 @@ final class MigrationRecipes {
             watch.close();
         }
     }
-    // end latch
 
-    // begin both
     static void withBothLocks(Lock old, SharedLock balsa, LongConsumer work) {
         old.lock();
         try {
@@ -50,5 +47,4 @@ final class MigrationRecipes {
             old.unlock();
         }
     }
-    // end both
 }

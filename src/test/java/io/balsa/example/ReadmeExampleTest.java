@@ -22,12 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's state machine and the actor of pekko.md run in three applications, with the setting that they name. */
+/** The README's state machine and an actor that calls it run in three applications, with the README's setting. */
 @Tag("long")
 final class ReadmeExampleTest {
     private static final String SETTING = "raft.state-machine = com.shop.Tickets";
 
-    // begin actor
     static Behavior<StatusReply<Boolean>> customer(int count, ActorRef<String> screen) {
         return Behaviors.setup(context -> {
             var tickets = Balsa.get(context.getSystem()).machine();
@@ -38,7 +37,6 @@ final class ReadmeExampleTest {
             });
         });
     }
-    // end actor
 
     @Test
     void noTicketIsSoldTwiceAfterTheLossOfANode(@TempDir Path folder) throws IOException {

@@ -4,7 +4,6 @@ import io.balsa.machine.DiskMachine;
 import io.balsa.store.Store;
 import io.balsa.store.StoreView;
 
-// begin bytes
 /** Remembers each command, and replies 1 if it has seen the same bytes before. */
 public final class SeenIds extends DiskMachine {
     @Override
@@ -19,4 +18,3 @@ public final class SeenIds extends DiskMachine {
         return new byte[] {(byte) (view.get(id).isPresent() ? 1 : 0)};
     }
 }
-// end bytes

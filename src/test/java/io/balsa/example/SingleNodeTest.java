@@ -10,9 +10,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The test of code that uses {@link Coordination}, on the page about testing. */
+/** The test of code that uses {@link Coordination}, as the page about testing advises. */
 final class SingleNodeTest {
-    // begin single
     @RegisterExtension
     static final TestClusterExtension NODE = TestClusterExtension.singleNode();
 
@@ -28,5 +27,4 @@ final class SingleNodeTest {
                     .isGreaterThan(held.fence());
         }
     }
-    // end single
 }

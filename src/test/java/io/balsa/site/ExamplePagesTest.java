@@ -15,38 +15,20 @@ final class ExamplePagesTest {
     @ParameterizedTest
     @CsvSource({
         "../../../README.md, Tickets, machine",
-        "pekko.md, ReadmeExampleTest, actor",
         "embedding.md, EmbeddingExampleTest, submit",
-        "embedding.md, EmbeddingExampleTest, subscribe",
-        "embedding.md, EmbeddingExampleTest, admin",
-        "disk.md, ../it/api/DiskMachineIT, start",
         "disk.md, EventLogV2, second",
-        "disk.md, SeenIds, bytes",
-        "disk.md, EventLogTest, unit",
         "actors.md, ActorsExampleTest, worker",
         "pekko.md, ../pekko/EventSubscribersTest, stream",
-        "pekko.md, ../it/pekko/PekkoPageIT, actors",
-        "pekko.md, ../it/pekko/PekkoPageIT, streams",
         "persistence.md, CartTest, projection",
         "persistence.md, ../persistence/JdbcImportTest, import",
         "events.md, DeadJobTable, copy",
-        "testing.md, AuctionTest, dates",
         "testing.md, BankUpgradeTest, upgrade",
         "testing.md, WorkQueueSimulationTest, simulation",
         "testing.md, WorkQueueKitTest, unit",
         "testing.md, BankClusterTest, cluster",
-        "testing.md, BankClusterTest, upgrade",
-        "testing.md, SingleNodeTest, single",
-        "coordination.md, CoordinationExampleTest, overview",
         "coordination.md, CoordinationExampleTest, scheduler",
         "coordination.md, CoordinationExampleTest, values",
-        "coordination.md, CoordinationExampleTest, stages",
-        "coordination.md, CoordinationExampleTest, readers",
-        "pekko.md, ../it/pekko/ApplicationIT, observer",
-        "coming-from.md, MigrationRecipes, latch",
-        "coming-from.md, MigrationRecipes, both",
-        "coordination.md, Invoices, storage",
-        "coordination.md, CoordinationExampleTest, shedlock"
+        "coordination.md, CoordinationExampleTest, stages"
     })
     void showsTheCodeThatRuns(String page, String file, String part) throws IOException {
         List<String> source = Files.readAllLines(Path.of("src/test/java/io/balsa/example", file + ".java"));
@@ -71,7 +53,6 @@ final class ExamplePagesTest {
         "shards.md, Wallets",
         "shards.md, WalletApp",
         "shards.md, MovingWallets",
-        "state-machines.md, WorkQueueV2",
         "tutorial.md, WorkQueue",
         "tutorial.md, Worker",
         "tutorial.md, Counter",
@@ -82,7 +63,6 @@ final class ExamplePagesTest {
         "actors.md, DeadJobReporter",
         "pekko.md, Starts",
         "persistence.md, Cart",
-        "coming-from.md, References",
         "pekko.md, ShopSystem"
     })
     void showsTheWholeFile(String page, String file) throws IOException {

@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 final class FirstExamplesTest {
     /**
-     * {@code SpringPageTest} has Spring on its class path, and {@code ModulePathIT} has a module path. The tour shows
-     * Balsa's own sources, which {@code TourPageTest} compares.
+     * {@code SpringPageTest} has Spring on its class path. The tour shows Balsa's own sources, which {@code
+     * TourPageTest} compares.
      */
-    private static final Set<String> COMPILED_ELSEWHERE = Set.of("spring.md", "embedding.md", "tour.md");
+    private static final Set<String> COMPILED_ELSEWHERE = Set.of("spring.md", "tour.md");
 
     static List<String> pages() throws IOException {
         List<String> pages = new ArrayList<>();

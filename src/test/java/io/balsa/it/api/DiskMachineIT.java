@@ -80,14 +80,12 @@ final class DiskMachineIT {
     }
 
     private static void runThePage(Config config) {
-        // begin start
         try (Raft raft = Raft.start(config, new EventLog())) {
             TypedClient log = TypedClient.of(raft);
             CompletionStage<List<Event>> read = log.submit(new Append("cart-7", "opened"))
                     .thenCompose(number -> log.read(new Read("cart-7", number)));
             assertThat(read.toCompletableFuture().join().get(0).text()).isEqualTo("opened");
         }
-        // end start
     }
 
     private static int playedVersion(Raft raft) {

@@ -57,7 +57,6 @@ final class ApplicationIT {
     private final BlockingQueue<RaftEvent> told = new LinkedBlockingQueue<>();
     private ActorSystem<RaftClient.Command> shop;
 
-    // begin observer
     /** Calls somebody when it matters, and counts the rest. */
     static Behavior<RaftEvent> observer(Consumer<String> pager, Consumer<RaftEvent> statistics) {
         return Behaviors.setup(context -> {
@@ -74,7 +73,6 @@ final class ApplicationIT {
                     .build();
         });
     }
-    // end observer
 
     @BeforeEach
     void start() throws Exception {

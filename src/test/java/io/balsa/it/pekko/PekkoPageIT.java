@@ -120,20 +120,16 @@ final class PekkoPageIT {
     }
 
     private static void store(ActorContext<Stored> context, byte[] command, Duration timeout) {
-        // begin actors
         Balsa balsa = Balsa.get(context.getSystem());
         context.askWithStatus(Applied.class, balsa.commands(), timeout, to -> new Submit(command, to), Stored::new);
         // or, without the actor in between:
         context.pipeToSelf(balsa.connection().submit(command), Stored::new);
-        // end actors
     }
 
     private static CompletionStage<Done> stream(ActorSystem<?> system, List<byte[]> commands, List<LogEntry> view) {
         Balsa balsa = Balsa.get(system);
-        // begin streams
         BalsaStreams.entries(balsa, 1).runForeach(view::add, system);
         CompletionStage<Done> written = Source.from(commands).runWith(BalsaStreams.sink(balsa, 64), system);
-        // end streams
         return written;
     }
 }
