@@ -3,6 +3,7 @@ package io.balsa.it.persistence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -36,6 +37,7 @@ public final class Account extends EventSourcedBehavior<Account.Command, Account
 
     private final ActorContext<Command> context;
     private final Snapshots snapshots;
+    private final Set<String> tags;
     private boolean hasRecovered;
     private int replayed;
 
@@ -67,14 +69,24 @@ public final class Account extends EventSourcedBehavior<Account.Command, Account
         static final Snapshots SMALL = new Snapshots(5, 0);
     }
 
-    private Account(ActorContext<Command> context, String id, Snapshots snapshots) {
+    private Account(ActorContext<Command> context, String id, Snapshots snapshots, Set<String> tags) {
         super(PersistenceId.of(TYPE, id));
         this.context = context;
         this.snapshots = snapshots;
+        this.tags = tags;
     }
 
     static Behavior<Command> create(String id, Snapshots snapshots) {
-        return Behaviors.setup(context -> new Account(context, id, snapshots));
+        return Behaviors.setup(context -> new Account(context, id, snapshots, Set.of()));
+    }
+
+    static Behavior<Command> tagged(String id, Snapshots snapshots, String tag) {
+        return Behaviors.setup(context -> new Account(context, id, snapshots, Set.of(tag)));
+    }
+
+    @Override
+    public Set<String> tagsFor(Event event) {
+        return tags;
     }
 
     @Override

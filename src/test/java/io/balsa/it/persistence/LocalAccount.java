@@ -24,9 +24,12 @@ final class LocalAccount implements AutoCloseable {
     private final ActorRef<Command> parent;
 
     LocalAccount(ActorSystem<?> system, String id, Account.Snapshots snapshots) {
+        this(system, Account.create(id, snapshots));
+    }
+
+    LocalAccount(ActorSystem<?> system, Behavior<Command> account) {
         this.system = system;
-        this.parent = system.systemActorOf(
-                watching(Account.create(id, snapshots)), UUID.randomUUID().toString(), Props.empty());
+        this.parent = system.systemActorOf(watching(account), UUID.randomUUID().toString(), Props.empty());
     }
 
     private Behavior<Command> watching(Behavior<Command> account) {

@@ -22,6 +22,12 @@ record Row(long offset, String persistenceId, long sequenceNr, Event event) {
         return new Row(offset, envelope.persistenceId(), envelope.sequenceNr(), envelope.getEvent());
     }
 
+    /** Queries by tag have Pekko's untyped envelope. */
+    static Row ofUntyped(org.apache.pekko.persistence.query.EventEnvelope envelope) {
+        long offset = ((Sequence) envelope.offset()).value();
+        return new Row(offset, envelope.persistenceId(), envelope.sequenceNr(), (Event) envelope.event());
+    }
+
     /** Returns the events of all accounts that the journal has now. */
     static List<Row> after(long offset, ActorSystem<?> system) {
         return Waiting.join(journal(system)
