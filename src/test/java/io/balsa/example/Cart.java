@@ -23,7 +23,7 @@ public final class Cart extends EventSourcedBehavior<Cart.Add, Cart.Added, Cart.
 
     public record Items(List<String> names) implements Json {}
 
-    private Cart(String id) {
+    Cart(String id) {
         super(PersistenceId.of(TYPE.name(), id));
     }
 

@@ -63,6 +63,7 @@ final class ExamplePagesTest {
         "actors.md, DeadJobReporter",
         "pekko.md, Starts",
         "persistence.md, Cart",
+        "persistence.md, CartRecoveryTest",
         "pekko.md, ShopSystem"
     })
     void showsTheWholeFile(String page, String file) throws IOException {
