@@ -123,25 +123,18 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
 
     @Override
     public final BooleanSupplier readyFor(byte[] query) {
-        return new BooleanSupplier() {
-            // What the condition has read when it did not hold.
+        return new KeyedCondition() {
             private ReadSet reads;
-
-            private int version;
-            private long generation;
 
             @Override
             public boolean getAsBoolean() {
-                if (reads != null && version == version() && generation == currentGeneration() && reads.isCurrent()) {
-                    return false;
-                }
-                ReadSet next = new ReadSet(space);
-                reads = null;
-                version = version();
-                generation = currentGeneration();
-                boolean ready = StoreCall.read(next, version, generation, view -> isReady(query, view));
-                reads = ready ? null : next;
-                return ready;
+                reads = new ReadSet(space);
+                return StoreCall.read(reads, version(), currentGeneration(), view -> isReady(query, view));
+            }
+
+            @Override
+            public Runnable onChange(Runnable action) {
+                return reads.onWrite(action);
             }
         };
     }
@@ -153,6 +146,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
             return version;
         }));
         running = version;
+        space.wakeQueries();
     }
 
     @Override
@@ -180,6 +174,7 @@ public abstract class DiskMachine implements SessionMachine, Watchable, Versione
         }
         SpaceSnapshot.read(in, space, host.isPresent());
         running = version;
+        space.wakeQueries();
         callWithOwnStore(store -> {
             onOwnStoreRestored(store);
             return store;

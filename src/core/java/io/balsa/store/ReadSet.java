@@ -19,13 +19,8 @@ public final class ReadSet implements SortedPairs {
     private final Space space;
     private final List<KeyRange> ranges = new ArrayList<>(2);
 
-    /** The count of changes up to which none has touched the ranges. */
-    private long validAt;
-
     public ReadSet(Space space) {
         this.space = space;
-        this.validAt = space.changeCount();
-        space.recentWrites().checked();
     }
 
     /** Makes a condition run again after every write, because it also reads what its machine has on the heap. */
@@ -53,14 +48,8 @@ public final class ReadSet implements SortedPairs {
         }
     }
 
-    /** Returns whether all reads would still have their results. */
-    public boolean isCurrent() {
-        RecentWrites recent = space.recentWrites();
-        if (validAt != space.changeCount() && recent.mayTouch(ranges, validAt)) {
-            return false;
-        }
-        validAt = space.changeCount();
-        recent.checked();
-        return true;
+    /** Runs an action once, when a read so far may have another result. The returned action cancels that. */
+    public Runnable onWrite(Runnable action) {
+        return space.watchedKeys().add(ranges, action)::cancel;
     }
 }

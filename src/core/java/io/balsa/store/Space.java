@@ -25,8 +25,7 @@ public final class Space implements SortedPairs.Mutable {
     private final byte[] prefix;
     private Summary summary = Summary.EMPTY;
     private Optional<FrozenStore> frozen = Optional.empty();
-    private long writes;
-    private final RecentWrites recent = new RecentWrites();
+    private final WatchedKeys watched = new WatchedKeys();
 
     /**
      * What is known of the pairs without reading them.
@@ -94,17 +93,16 @@ public final class Space implements SortedPairs.Mutable {
     /** The store has got other content, whose pairs of this machine have this summary. */
     public void assume(Summary restored) {
         summary = restored;
-        writes++;
-        recent.forget();
+        wakeQueries();
     }
 
-    /** Returns a number that changes with the pairs. */
-    long changeCount() {
-        return writes;
+    /** Makes the conditions of all waiting queries run again. */
+    public void wakeQueries() {
+        watched.allWritten();
     }
 
-    RecentWrites recentWrites() {
-        return recent;
+    WatchedKeys watchedKeys() {
+        return watched;
     }
 
     @Override
@@ -140,7 +138,7 @@ public final class Space implements SortedPairs.Mutable {
         summary = new Summary(
                 summary.bytes() + bytesOf(key.length, value) - bytesOf(key.length, before),
                 summary.hash() + hashOf(key, value) - hashOf(key, before));
-        recent.add(key, writes++);
+        watched.written(key);
         store.write(whole, value);
     }
 

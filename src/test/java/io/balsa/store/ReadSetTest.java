@@ -3,8 +3,14 @@ package io.balsa.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +18,16 @@ import org.junit.jupiter.api.Test;
 final class ReadSetTest {
     private final Space space = new Space(BufferedStore.onHeap(), "");
 
-    private ReadSet after(Consumer<StoreView> condition) {
+    /** Returns whether a write has woken the condition. */
+    private AtomicBoolean after(Consumer<StoreView> condition) {
+        AtomicBoolean woken = new AtomicBoolean();
+        read(condition)
+                .onWrite(() ->
+                        assertThat(woken.getAndSet(true)).as("woken before").isFalse());
+        return woken;
+    }
+
+    private ReadSet read(Consumer<StoreView> condition) {
         ReadSet reads = new ReadSet(space);
         return StoreCall.read(reads, 1, 0, view -> {
             condition.accept(view);
@@ -29,63 +44,60 @@ final class ReadSetTest {
     }
 
     @Test
-    void onlyAWriteToAKeyOrRangeThatWasReadCounts() {
-        ReadSet key = after(view -> view.get(bytes("b")));
-        ReadSet range = after(view -> view.range(bytes("m"), bytes("p")));
+    void aWriteWakesExactlyTheConditionsThatHaveReadItsKey() {
+        Random random = new Random(1);
+        Supplier<String> anyKey = () -> Integer.toString(random.nextInt(81), 3);
+        Map<AtomicBoolean, Predicate<String>> asleep = new IdentityHashMap<>();
+        for (int round = 0; round < 2000; round++) {
+            String key = anyKey.get();
+            String from = anyKey.get();
+            String to = from + anyKey.get();
+            asleep.put(after(view -> view.get(bytes(key))), key::equals);
+            asleep.put(
+                    after(view -> view.range(bytes(from), bytes(to))),
+                    other -> from.compareTo(other) <= 0 && other.compareTo(to) < 0);
+            asleep.put(after(view -> view.withPrefix(bytes(key))), other -> other.startsWith(key));
 
-        for (String other : List.of("a", "b0", "l", "p")) {
-            put(other);
-            assertThat(key.isCurrent() && range.isCurrent()).as(other).isTrue();
+            String written = anyKey.get();
+            put(written);
+
+            asleep.forEach((woken, hasRead) -> assertThat(woken.get()).isEqualTo(hasRead.test(written)));
+            asleep.keySet().removeIf(AtomicBoolean::get);
         }
-
-        put("b");
-        assertThat(key.isCurrent()).isFalse();
-        assertThat(range.isCurrent()).isTrue();
-        put("o");
-        assertThat(range.isCurrent()).isFalse();
     }
 
     @Test
-    void aRemovalCounts() {
+    void aRemovalCountsAndSoDoesARestore() {
         put("b");
-        ReadSet key = after(view -> view.get(bytes("b")));
+        AtomicBoolean removed = after(view -> view.get(bytes("b")));
+        AtomicBoolean restored = after(view -> List.of("c", "d").forEach(key -> view.get(bytes(key))));
 
         space.exchange(bytes("b"), null);
+        assertThat(removed).isTrue();
+        assertThat(restored).isFalse();
 
-        assertThat(key.isCurrent()).isFalse();
-    }
-
-    @Test
-    void aQueryThatHasMissedACheckDoesNotMissItsWrite() {
-        ReadSet late = after(view -> view.get(bytes("b")));
-        put("b");
-        after(view -> view.get(bytes("x")));
-        put("c");
-
-        assertThat(late.isCurrent()).isFalse();
-    }
-
-    @Test
-    void aWriteCountsAfterTooManyOthersAndSoDoesARestore() {
-        ReadSet flooded = after(view -> view.get(bytes("b")));
-        put("b");
-        IntStream.range(0, 10_000).forEach(number -> put("c" + number));
-        assertThat(flooded.isCurrent()).isFalse();
-
-        ReadSet restored = after(view -> view.get(bytes("b")));
-        put("c");
         space.assume(Space.Summary.EMPTY);
-        assertThat(restored.isCurrent()).isFalse();
+        assertThat(restored).isTrue();
+    }
+
+    @Test
+    void aCancelledWaitIsForgotten() {
+        AtomicBoolean woken = new AtomicBoolean();
+        read(view -> view.get(bytes("b"))).onWrite(() -> woken.set(true)).run();
+
+        put("b");
+
+        assertThat(woken).isFalse();
     }
 
     @Test
     void everyWriteCountsForAConditionThatReadsMuchOrReadsTheHeap() {
-        ReadSet many = after(view -> IntStream.range(0, 100).forEach(number -> view.get(bytes("k" + number))));
-        ReadSet heap = after(ReadSet::dependOnAll);
+        AtomicBoolean many = after(view -> IntStream.range(0, 100).forEach(number -> view.get(bytes("k" + number))));
+        AtomicBoolean heap = after(ReadSet::dependOnAll);
 
         put("k99");
 
-        assertThat(many.isCurrent()).isFalse();
-        assertThat(heap.isCurrent()).isFalse();
+        assertThat(many).isTrue();
+        assertThat(heap).isTrue();
     }
 }

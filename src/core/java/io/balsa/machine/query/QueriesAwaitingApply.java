@@ -81,6 +81,7 @@ public final class QueriesAwaitingApply {
     /** When the machine has reached {@link #applied}, by {@link #nanos}. */
     private long appliedAt;
 
+    private long generation;
     private boolean suspended;
     private boolean ticking;
 
@@ -133,6 +134,10 @@ public final class QueriesAwaitingApply {
         if (applied != lastApplied) {
             applied = lastApplied;
             appliedAt = nanos.getAsLong();
+        }
+        if (generation != context.parts().applied().generation()) {
+            generation = context.parts().applied().generation();
+            waitingForChange.wakeAll();
         }
     }
 
@@ -232,12 +237,13 @@ public final class QueriesAwaitingApply {
             tellCircumstances(query);
             renewLease(query.queries()[0], query.waitMillis().orElseThrow());
             BooleanSupplier condition = Interrupts.clearedAfter(() -> watchable.readyFor(query.queries()[0]));
-            BooleanSupplier ready = () -> Interrupts.clearedAfter(condition::getAsBoolean);
-            if (inBackground.isNeededFor(query) && ready.getAsBoolean()) {
+            if (!inBackground.isNeededFor(query)) {
+                waitingForChange.add(query, condition);
+            } else if (QueriesAwaitingChange.holds(condition)) {
                 open.take(query);
                 inBackground.add(asked);
             } else {
-                waitingForChange.add(query, ready);
+                waitingForChange.addUnready(query, condition);
             }
         } catch (OutOfMemoryError fatal) {
             throw fatal;
@@ -321,7 +327,6 @@ public final class QueriesAwaitingApply {
         if (!AppliedCommands.Query.isIn(query)) {
             return sessions.query(query);
         }
-        long generation = context.parts().applied().generation();
         return ignored.answer(AppliedCommands.Query.decode(query), generation, applied)
                 .encode();
     }

@@ -1,5 +1,7 @@
 package io.balsa.machine.query;
 
+import io.balsa.machine.Interrupts;
+import io.balsa.machine.KeyedCondition;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.Client;
@@ -23,7 +25,8 @@ import org.apache.pekko.actor.Address;
  *
  * <p>The conditions are evaluated after commands have been applied, but no more than {@link #CHECKS_PER_TICK} of them
  * in one {@link #TICK}. So thousands of waiting clients delay commands only a little, and get their answers a tick
- * later. Time is measured in ticks, so the host must call {@link #tick} at a fixed rate while queries wait.
+ * later. A {@link KeyedCondition} is evaluated only after a write to its keys. Time is measured in ticks, so the host
+ * must call {@link #tick} at a fixed rate while queries wait.
  */
 final class QueriesAwaitingChange {
     static final Duration TICK = Duration.ofMillis(50);
@@ -68,8 +71,55 @@ final class QueriesAwaitingChange {
     private boolean changed;
 
     /** A query that waits at most until a tick. */
-    private record Waiting(
-            ClientRequest.Query query, String machine, Address process, BooleanSupplier ready, long lastTick) {}
+    private static final class Waiting {
+        private final ClientRequest.Query query;
+        private final String machine;
+        private final Address process;
+        private final BooleanSupplier condition;
+        private final long lastTick;
+
+        /** Cancels the wait for a write to the condition's keys; null while the condition must be evaluated. */
+        private Runnable sleep;
+
+        Waiting(ClientRequest.Query query, Address process, BooleanSupplier condition, long lastTick) {
+            this.query = query;
+            this.machine = machineOf(query);
+            this.process = process;
+            this.condition = condition;
+            this.lastTick = lastTick;
+        }
+
+        /** A condition that throws counts as true, so that the query runs, fails in the same way, and is refused. */
+        boolean isReady() {
+            if (sleep != null) {
+                return false;
+            }
+            try {
+                if (holds(condition)) {
+                    return true;
+                }
+            } catch (OutOfMemoryError fatal) {
+                throw fatal;
+            } catch (Throwable failed) {
+                return true;
+            }
+            sleepIfKeyed();
+            return false;
+        }
+
+        void sleepIfKeyed() {
+            if (condition instanceof KeyedCondition keyed) {
+                sleep = keyed.onChange(() -> sleep = null);
+            }
+        }
+
+        void wake() {
+            if (sleep != null) {
+                sleep.run();
+                sleep = null;
+            }
+        }
+    }
 
     /**
      * A class of answers with its own {@link #ANSWERS_PER_BUDGET} and {@link #BYTES_PER_TICK}. Each machine has two:
@@ -117,16 +167,38 @@ final class QueriesAwaitingChange {
         return requests.getOrDefault(client, Set.of());
     }
 
-    /** Keeps a query until {@code ready}. Answers it at once when that is true already, or when too many wait. */
-    void add(ClientRequest.Query query, BooleanSupplier ready) {
-        long wait = Math.min(query.waitMillis().orElse(0L), ClientRequest.Query.LONGEST_WAIT.toMillis());
-        if (wait <= 0 || ready.getAsBoolean() || !open.startWaiting(query)) {
+    static boolean holds(BooleanSupplier condition) {
+        return Interrupts.clearedAfter(condition::getAsBoolean);
+    }
+
+    /** Keeps a query until its condition holds. Answers it at once when it does already, or when too many wait. */
+    void add(ClientRequest.Query query, BooleanSupplier condition) {
+        if (waitOf(query) > 0 && holds(condition)) {
             var _ = answer.applyAsLong(query);
         } else {
-            Address process = processOf.apply(query.client());
-            waiting.add(new Waiting(query, machineOf(query), process, ready, ticks + wait / TICK.toMillis()));
-            requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
+            addUnready(query, condition);
         }
+    }
+
+    /** Does the same for a condition that has just been false. */
+    void addUnready(ClientRequest.Query query, BooleanSupplier condition) {
+        if (waitOf(query) <= 0 || !open.startWaiting(query)) {
+            var _ = answer.applyAsLong(query);
+            return;
+        }
+        long lastTick = ticks + waitOf(query) / TICK.toMillis();
+        waiting.add(new Waiting(query, processOf.apply(query.client()), condition, lastTick));
+        waiting.getLast().sleepIfKeyed();
+        requests.computeIfAbsent(query.client(), first -> new HashSet<>()).add(query.request());
+    }
+
+    private static long waitOf(ClientRequest.Query query) {
+        return Math.min(query.waitMillis().orElse(0L), ClientRequest.Query.LONGEST_WAIT.toMillis());
+    }
+
+    /** Makes the next check evaluate every condition, even if none of its keys has been written. */
+    void wakeAll() {
+        waiting.forEach(Waiting::wake);
     }
 
     private static String machineOf(ClientRequest.Query query) {
@@ -163,27 +235,12 @@ final class QueriesAwaitingChange {
         List<Waiting> due = List.copyOf(refused);
         refused.clear();
         for (Waiting one : due) {
-            if (takeRoom(
-                    one.process(), spent.computeIfAbsent(new Budget(one.machine(), false), first -> new Spent()))) {
-                forget(one.query());
-                QueryAnswers.reject(one.query(), ClientReply.Reason.NOT_LEADER);
+            if (takeRoom(one.process, spent.computeIfAbsent(new Budget(one.machine, false), first -> new Spent()))) {
+                forget(one);
+                QueryAnswers.reject(one.query, ClientReply.Reason.NOT_LEADER);
             } else {
                 refused.add(one);
             }
-        }
-    }
-
-    /**
-     * Evaluates the condition of a query. A condition that throws counts as true, so that the query runs, fails in the
-     * same way, and is refused.
-     */
-    private static boolean isReady(Waiting one) {
-        try {
-            return one.ready().getAsBoolean();
-        } catch (OutOfMemoryError fatal) {
-            throw fatal;
-        } catch (Throwable failed) {
-            return true;
         }
     }
 
@@ -194,9 +251,9 @@ final class QueriesAwaitingChange {
         boolean many = before.size() > open.largeAnswers();
         boolean deferred = false;
         for (Waiting one : before) {
-            boolean ready = changed && isReady(one);
-            boolean due = ready || ticks >= one.lastTick();
-            if (!due || !answerWithin(new Budget(one.machine(), ready), one, many)) {
+            boolean ready = changed && one.isReady();
+            boolean due = ready || ticks >= one.lastTick;
+            if (!due || !answerWithin(new Budget(one.machine, ready), one, many)) {
                 waiting.add(one);
                 deferred |= ready;
             }
@@ -207,12 +264,12 @@ final class QueriesAwaitingChange {
     /** Returns false if the query has to wait for the next tick. */
     private boolean answerWithin(Budget budget, Waiting one, boolean many) {
         Spent used = spent.computeIfAbsent(budget, first -> new Spent());
-        if (used.answers >= SAVED_ANSWERS || (many && used.bytes >= BYTES_PER_TICK) || !takeRoom(one.process(), used)) {
+        if (used.answers >= SAVED_ANSWERS || (many && used.bytes >= BYTES_PER_TICK) || !takeRoom(one.process, used)) {
             return false;
         }
         used.answers++;
-        forget(one.query());
-        used.bytes += answer.applyAsLong(one.query());
+        forget(one);
+        used.bytes += answer.applyAsLong(one.query);
         return true;
     }
 
@@ -230,7 +287,9 @@ final class QueriesAwaitingChange {
         return true;
     }
 
-    private void forget(ClientRequest.Query query) {
+    private void forget(Waiting one) {
+        ClientRequest.Query query = one.query;
+        one.wake();
         requests.computeIfPresent(query.client(), (client, numbers) -> {
             numbers.remove(query.request());
             return numbers.isEmpty() ? null : numbers;

@@ -3,10 +3,13 @@ package io.balsa.machine.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
+import io.balsa.machine.KeyedCondition;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Test;
@@ -33,6 +36,46 @@ final class QueriesAwaitingChangeTest {
 
         queries.tick();
         assertThat(answers).isEqualTo(8);
+    }
+
+    /** A condition that never holds. */
+    private static final class Keyed implements KeyedCondition {
+        private final List<Runnable> watchers = new ArrayList<>();
+        private int evaluations;
+
+        @Override
+        public boolean getAsBoolean() {
+            evaluations++;
+            return false;
+        }
+
+        @Override
+        public Runnable onChange(Runnable action) {
+            watchers.add(action);
+            return () -> watchers.remove(action);
+        }
+    }
+
+    @Test
+    void aKeyedConditionRunsOnlyWhenItIsWokenAndIsForgottenWithItsQuery() {
+        Keyed condition = new Keyed();
+        queries.add(query(1, new byte[0], QueriesAwaitingChange.TICK.toMillis()), condition);
+        queries.applied();
+        assertThat(condition.evaluations).isOne();
+
+        condition.watchers.removeFirst().run();
+        queries.applied();
+        queries.applied();
+        assertThat(condition.evaluations).isEqualTo(2);
+
+        queries.wakeAll();
+        queries.applied();
+        assertThat(condition.evaluations).isEqualTo(3);
+        assertThat(condition.watchers).hasSize(1);
+
+        queries.tick();
+        assertThat(answers).isOne();
+        assertThat(condition.watchers).isEmpty();
     }
 
     @Test
