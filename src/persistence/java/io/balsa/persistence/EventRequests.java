@@ -109,9 +109,9 @@ final class EventRequests {
                 });
     }
 
-    /** Returns the first page of a replay, which may reach beyond its end. */
-    CompletionStage<Rows> firstOfReplay(String persistenceId, long after, long through) {
-        return first(forReplay, persistenceId, after, through);
+    ReplayPages replay(String persistenceId, long after, long through) {
+        CompletionStage<Rows> first = first(forReplay, persistenceId, after, through);
+        return new ReplayPages(persistenceId, through, first, read -> page(read, Duration.ZERO));
     }
 
     private CompletionStage<Rows> first(EarlyPages early, String persistenceId, long after, long through) {

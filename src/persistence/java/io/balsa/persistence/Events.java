@@ -147,7 +147,7 @@ final class Events {
     }
 
     CompletionStage<Void> replay(String persistenceId, long from, long to, long max, Consumer<PersistentRepr> actor) {
-        ReplayPages pages = new ReplayPages(requests, persistenceId, Math.max(1, from) - 1, to);
+        ReplayPages pages = requests.replay(persistenceId, Math.max(1, from) - 1, to);
         return payloads.apart(() -> {
             for (long left = max; left > 0 && pages.hasNext(); ) {
                 List<byte[]> rows = pages.next();

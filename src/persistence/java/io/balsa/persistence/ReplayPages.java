@@ -3,11 +3,11 @@ package io.balsa.persistence;
 import io.balsa.persistence.machine.HistoryRequests.Page;
 import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.Rows;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The pages of a replay. Each one shows how many events fit into a page, so the following ones are asked for by their
@@ -16,22 +16,27 @@ import java.util.concurrent.CompletionStage;
 final class ReplayPages {
     private static final int AHEAD = 3;
 
-    private final EventRequests requests;
+    private final Function<ReadEvents, CompletionStage<Rows>> read;
     private final String persistenceId;
     private final Deque<Asked> asked = new ArrayDeque<>();
     private long end;
+    private long generation;
 
     /** The number after which the next range begins; negative until the first page has come. */
     private long askedThrough = -1;
 
     private record Asked(long through, CompletionStage<Rows> page) {}
 
-    /** Asks for the first page. It may reach beyond the end of the replay. */
-    ReplayPages(EventRequests requests, String persistenceId, long after, long through) {
-        this.requests = requests;
+    /** @param first the first page, which may reach beyond the end of the replay */
+    ReplayPages(
+            String persistenceId,
+            long through,
+            CompletionStage<Rows> first,
+            Function<ReadEvents, CompletionStage<Rows>> read) {
+        this.read = read;
         this.persistenceId = persistenceId;
         this.end = through;
-        asked.add(new Asked(through, requests.firstOfReplay(persistenceId, after, through)));
+        asked.add(new Asked(through, first));
     }
 
     boolean hasNext() {
@@ -42,6 +47,7 @@ final class ReplayPages {
     List<byte[]> next() {
         Asked range = asked.remove();
         Rows page = Stages.join(range.page());
+        requireOneHistory(page);
         end = Math.min(end, page.newest());
         if (askedThrough < 0) {
             askedThrough = page.reached();
@@ -57,6 +63,16 @@ final class ReplayPages {
         return page.items();
     }
 
+    /** In a new generation, the numbers of the events so far may belong to other events. */
+    private void requireOneHistory(Rows page) {
+        if (askedThrough < 0) {
+            generation = page.generation();
+        } else if (page.generation() != generation) {
+            throw new IllegalStateException("a restore or forced recovery may have replaced events of " + persistenceId
+                    + " during its replay: recover it again");
+        }
+    }
+
     /** Returns how many such events a page holds. An empty page has met a gap, which may be of any length. */
     static long fittingCount(List<byte[]> rows) {
         long bytes = rows.stream().mapToLong(row -> row.length).sum();
@@ -66,6 +82,6 @@ final class ReplayPages {
     }
 
     private Asked ask(long after, long through) {
-        return new Asked(through, requests.page(new ReadEvents(persistenceId, after, through), Duration.ZERO));
+        return new Asked(through, read.apply(new ReadEvents(persistenceId, after, through)));
     }
 }

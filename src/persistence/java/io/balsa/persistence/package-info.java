@@ -12,6 +12,6 @@
  * the cluster          JournalClient, which EarlyStart may start; the package machine on the nodes
  * </pre>
  *
- * <p>Balsa may reorder commands that are in flight, so {@code Turns} sends one request at a time for each entity.
+ * <p>A read may overtake a command that is in flight, so {@code Turns} sends one request at a time for each entity.
  */
 package io.balsa.persistence;
