@@ -21,7 +21,7 @@ public final class PersistenceSuite {
     private static final String FILL_SHORT = "fill 1000 10 1 short";
     private static final String RECOVER = "recover 10 10000 old";
     private static final String RECOVER_SHORT = "recover 1000 10 short";
-    private static final String BY_TAG = "byTag 100000 old";
+    private static final String FILL_MANY = "fill 100 10000 10 many";
     private static final String PROJECT = "project 10000 short";
 
     /** Mostly small batches, because the compiler counts calls. */
@@ -54,6 +54,7 @@ public final class PersistenceSuite {
         for (Nodes cluster : clusters) {
             start(cluster);
         }
+        withIdleQueries();
         compare("events of 1,000 entities", "write 1000");
         compare("events of one entity", "write 1");
         compare("recoveries of an entity with 10,000 events", RECOVER);
@@ -63,14 +64,24 @@ public final class PersistenceSuite {
             applications.get(cluster).measure("follow 0", plan.warmup().dividedBy(4));
         }
         compare("from a write to a live query by tag, with 5 ms between writes", "follow 5");
-        compareWarm("catching up with 100,000 events by tag", BY_TAG, clusters);
-        compareWarm("events of an exactly-once projection that counts for 1,000 entities", PROJECT, withProjections());
-        clusters.removeIf(PostgresServers.class::isInstance);
-        compareWarm(
-                "catching up with the same events by slices, which the JDBC plug-in lacks",
-                "bySlices 100000 old",
-                clusters);
-        withIdleQueries();
+        for (Nodes cluster : withProjections()) {
+            applications.get(cluster).prepare(PROJECT);
+        }
+        compare("events of an exactly-once projection that counts for 1,000 entities", PROJECT, withProjections());
+        catchUp();
+    }
+
+    /** The JDBC plug-in has no queries by slices, so it answers the query by tag in both comparisons. */
+    private void catchUp() throws Exception {
+        for (Nodes cluster : clusters) {
+            applications.get(cluster).prepare(FILL_MANY);
+            applications.get(cluster).prepare("byTag 100000 old");
+        }
+        compare("catching up with 1,000,000 events by tag", "byTag 1000000 many");
+        Turns.compare("the same events by slices, and by tag for jdbc", plan.turns(), clusters, cluster -> {
+            String query = cluster instanceof PostgresServers ? "byTag" : "bySlices";
+            return applications.get(cluster).measure(query + " 1000000 many", plan.turn());
+        });
     }
 
     private void start(Nodes cluster) throws Exception {
@@ -85,15 +96,18 @@ public final class PersistenceSuite {
         applications.put(cluster, application);
     }
 
-    /** Leaves out the JDBC plug-in, whose 1,000 polls a second would take time from Balsa's turns. */
+    /** Compares a second cluster that has idle queries with the first. The JDBC plug-in would poll for each query. */
     private void withIdleQueries() throws Exception {
-        compare("events of one entity, before the idle queries", "write 1");
-        for (Nodes cluster : clusters) {
-            applications.get(cluster).prepare("openIdleQueries 1000");
-            applications.get(cluster).measure("write 4", plan.turn());
+        Nodes watched = new BalsaServers(Subject.variant("with queries", ""), 3, JOURNAL);
+        start(watched);
+        applications.get(watched).prepare("openIdleQueries 1000");
+        List<Nodes> both = List.of(watched, clusters.getFirst());
+        for (Nodes cluster : both) {
+            applications.get(cluster).measure("write 1", plan.warmup().dividedBy(WARMUP.size()));
         }
-        compare("events of one entity, beside 1,000 idle live queries by id", "write 1");
-        compare("events of 1,000 entities, beside the same queries", "write 1000");
+        compare("events of one entity beside 1,000 idle live queries by id, against none", "write 1", both);
+        applications.remove(watched).close();
+        watched.remove();
     }
 
     /** A variant may be a release without projections. */
@@ -102,13 +116,6 @@ public final class PersistenceSuite {
                 .filter(cluster ->
                         cluster.subject().name().equals(cluster.subject().system()))
                 .toList();
-    }
-
-    private void compareWarm(String title, String order, List<Nodes> among) throws Exception {
-        for (Nodes cluster : among) {
-            applications.get(cluster).prepare(order);
-        }
-        compare(title, order, among);
     }
 
     private void compare(String title, String order) throws Exception {
