@@ -60,19 +60,19 @@ final class PageLinksTest {
 
     @Test
     void everyPageThatTheProductNamesExistsWithItsHeading() throws IOException {
-        List<String> mentions = new ArrayList<>();
-        List<String> broken = new ArrayList<>();
+        List<MatchResult> mentions = new ArrayList<>();
         for (Path file : productFiles()) {
-            for (MatchResult mention : MENTION.matcher(textOf(file)).results().toList()) {
-                mentions.add(mention.group());
-                Path neighbor = mention.group(1).matches("(README|CHANGELOG)\\.md") ? README : NAVIGATION;
-                if (!exists(neighbor, mention.group(1), mention.group(2))) {
-                    broken.add(file + ": " + mention.group());
-                }
-            }
+            mentions.addAll(MENTION.matcher(textOf(file)).results().toList());
         }
-        assertThat(mentions).contains("backup.md#two-histories", "monitoring.md#a-log-that-hangs", "spring.md");
-        assertThat(broken).isEmpty();
+        assertThat(mentions)
+                .extracting(mention -> mention.group())
+                .contains("backup.md#two-histories", "monitoring.md#a-log-that-hangs", "spring.md");
+        for (MatchResult mention : mentions) {
+            Path neighbor = mention.group(1).matches("(README|CHANGELOG)\\.md") ? README : NAVIGATION;
+            assertThat(exists(neighbor, mention.group(1), mention.group(2)))
+                    .as(mention.group())
+                    .isTrue();
+        }
     }
 
     /** Only an anchor can be checked, unlike the words "see Missing files in backup.md". */
