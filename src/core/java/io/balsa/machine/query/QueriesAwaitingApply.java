@@ -81,7 +81,9 @@ public final class QueriesAwaitingApply {
     /** When the machine has reached {@link #applied}, by {@link #nanos}. */
     private long appliedAt;
 
-    private long generation;
+    /** The generation in which the conditions of waiting queries were evaluated. */
+    private long checkedGeneration;
+
     private boolean suspended;
     private boolean ticking;
 
@@ -135,8 +137,8 @@ public final class QueriesAwaitingApply {
             applied = lastApplied;
             appliedAt = nanos.getAsLong();
         }
-        if (generation != context.parts().applied().generation()) {
-            generation = context.parts().applied().generation();
+        if (checkedGeneration != context.parts().applied().generation()) {
+            checkedGeneration = context.parts().applied().generation();
             waitingForChange.wakeAll();
         }
     }
@@ -327,6 +329,7 @@ public final class QueriesAwaitingApply {
         if (!AppliedCommands.Query.isIn(query)) {
             return sessions.query(query);
         }
+        long generation = context.parts().applied().generation();
         return ignored.answer(AppliedCommands.Query.decode(query), generation, applied)
                 .encode();
     }
