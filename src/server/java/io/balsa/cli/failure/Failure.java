@@ -165,7 +165,10 @@ public final class Failure extends RuntimeException {
             case MALFORMED -> usage(message, "correct it; in a shell, put such a text between single quotation marks");
             case NO_MACHINE, NOT_TYPED -> usage(message, naming);
             case UNREADABLE ->
-                new Failure(ClientExitCode.REFUSED, message, "correct it; with --session, use a new --seq");
+                new Failure(
+                        ClientExitCode.REFUSED,
+                        message,
+                        "correct it, and use the verb send for a command; with --session, it needs a new --seq");
             case SEQUENCE_REUSED -> new Failure(ClientExitCode.REFUSED, message, "use a new --seq for a new command");
             case TOO_MANY_READERS ->
                 new Failure(ClientExitCode.REFUSED, message, Advice.run("readers lists the readers"));

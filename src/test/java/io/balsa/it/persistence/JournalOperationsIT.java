@@ -114,6 +114,9 @@ final class JournalOperationsIT {
                 .containsExactly("5");
         assertThat(verb("send", "--machine", "journal", "Erase", "{\"id\": \"account|anne\"}"))
                 .contains("NOT_FOUND");
+        assertThat(nodes.verb("query", "--machine", "journal", "Erase", "{\"id\": \"account|ann\"}")
+                        .err())
+                .contains("the verb send for a command");
         assertThat(verb("log", "show"))
                 .containsPattern("journal AppendAll \\(\\d+ bytes\\)")
                 .containsPattern("journal SaveSnapshot \\(100\\d{3} bytes\\)");
