@@ -93,18 +93,21 @@ final class PrintedCommandsIT {
                 .redirectError(folder.resolve("errors").toFile())
                 .start());
         Waiting.await("the first order", () -> !orders(screen).isEmpty());
+        assertThat(Files.readAllLines(folder.resolve("errors"))).allMatch(line -> line.startsWith("Picked up"));
 
         Waiting.awaitEnd(List.of(nodes.get(leader()).destroyForcibly()));
         int before = orders(screen).size();
-
         Waiting.await("three more orders", () -> orders(screen).size() >= before + 3);
-        List<MatchResult> orders = orders(screen);
+        checkOrders(orders(screen));
+    }
+
+    private static void checkOrders(List<MatchResult> orders) throws IOException {
         assertThat(orders.stream().map(order -> Integer.parseInt(order.group(2))))
                 .containsExactlyElementsOf(
                         IntStream.rangeClosed(1, orders.size()).boxed().toList());
-        assertThat(orders.get(orders.size() - 1).group(1))
+        assertThat(orders.getLast().group(1))
                 .as("the term")
-                .isNotEqualTo(orders.get(0).group(1));
+                .isNotEqualTo(orders.getFirst().group(1));
         assertThat(SitePages.block("README.md", "text", 1).lines()).allMatch(ORDER.asMatchPredicate());
     }
 
