@@ -14,6 +14,9 @@ import java.util.TreeMap;
  * share, so a write meets only the ranges under the prefixes of its key, however many others there are.
  */
 final class WatchedKeys {
+    /** More watches under one prefix all end, so that they cost once for a batch of commands and not for each write. */
+    private static final int MOST_COMPARED = 64;
+
     private final NavigableMap<byte[], Set<Watch>> byPrefix = new TreeMap<>(Arrays::compareUnsigned);
 
     /** Ends with the first write to one of its ranges. */
@@ -62,13 +65,15 @@ final class WatchedKeys {
             if (shared.length < near.getKey().length) {
                 near = byPrefix.floorEntry(shared);
             } else {
-                near.getValue().stream()
-                        .filter(watch -> watch.covers(key))
-                        .toList()
-                        .forEach(Watch::fire);
+                wake(near.getValue(), key);
                 near = byPrefix.lowerEntry(shared);
             }
         }
+    }
+
+    private static void wake(Set<Watch> watches, byte[] key) {
+        boolean all = watches.size() > MOST_COMPARED;
+        watches.stream().filter(watch -> all || watch.covers(key)).toList().forEach(Watch::fire);
     }
 
     /** Any key may have changed. */

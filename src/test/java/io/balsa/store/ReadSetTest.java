@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Which writes make the condition of a waiting query run again. */
@@ -49,6 +50,10 @@ final class ReadSetTest {
         Supplier<String> anyKey = () -> Integer.toString(random.nextInt(81), 3);
         Map<AtomicBoolean, Predicate<String>> asleep = new IdentityHashMap<>();
         for (int round = 0; round < 2000; round++) {
+            if (asleep.size() > 60) {
+                space.wakeQueries();
+                asleep.clear();
+            }
             String key = anyKey.get();
             String from = anyKey.get();
             String to = from + anyKey.get();
@@ -78,6 +83,17 @@ final class ReadSetTest {
 
         space.assume(Space.Summary.EMPTY);
         assertThat(restored).isTrue();
+    }
+
+    @Test
+    void aCrowdOfRangesWithoutACommonPrefixIsWokenAtOnceInsteadOfComparedWithEachWrite() {
+        List<AtomicBoolean> crowd = Stream.generate(() -> after(view -> view.startingAt(bytes("x"))))
+                .limit(1000)
+                .toList();
+
+        put("a");
+
+        assertThat(crowd).allMatch(AtomicBoolean::get);
     }
 
     @Test
