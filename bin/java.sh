@@ -59,6 +59,8 @@ find_archive() {
     archive=${BALSA_ARCHIVE-}
     [ -z "${BALSA_ARCHIVE+set}" ] || return 0
     archive_folders
-    [ ! -r "$cache/$1.jsa" ] || archive=$cache/$1.jsa
-    [ ! -r "$beside/$1.jsa" ] || archive=$beside/$1.jsa
+    # A node saves first.jsa by itself. The last one found wins.
+    for found in "$cache/first.jsa" "$beside/first.jsa" "$cache/$1.jsa" "$beside/$1.jsa"; do
+        [ ! -r "$found" ] || archive=$found
+    done
 }

@@ -10,7 +10,7 @@ home=${home%/bin/*}
 . "$home/bin/java.sh"
 find_jars
 find_archive node
-if [ -z "$archive${BALSA_ARCHIVE+set}" ] && { [ -t 2 ] || ls "$lib"/cds-*/node.jsa >/dev/null 2>&1; }; then
+if [ -z "$archive${BALSA_ARCHIVE+set}" ] && ls "$lib"/cds-*/node.jsa >/dev/null 2>&1; then
     echo "there is no class archive for this Java and these jars: run bin/cds.sh for faster starts" >&2
 fi
 options="${JAVA_OPTS:-} ${NODE_JAVA_OPTS:-}"
@@ -38,8 +38,20 @@ esac
 
 # Such a node also compiles the JDK's own code later. That saves a tenth of its start, but slows its first minutes of load.
 case "$options $given" in
-    *TieredStopAtLevel=1*) options="-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,java/*.*,10.0 $options" ;;
+    *TieredStopAtLevel=1*) options="-XX:CompileCommand=CompileThresholdScaling,java/*.*,10.0 $options" ;;
 esac
+
+set -f # the options are split at blanks, but a * in them is no pattern of file names
+
+# Without an archive, a node saves one when it stops. That would take too long with less than a core. Java does not
+# start with the option for it unless it can use its own archive.
+first=
+can_save_archive() {
+    case "$options $given" in *TieredStopAtLevel=1*) return 1 ;; esac
+    [ -w "$lib" ] || [ -w "${XDG_CACHE_HOME:-${HOME:-}}" ] || return
+    # shellcheck disable=SC2086
+    "$java" "@$home/bin/jvm-node.options" $options -XX:+RecordDynamicDumpInfo -version >/dev/null 2>&1
+}
 
 # bin/cds.sh also makes an ahead-of-time cache. Some options rule it out, but not the archive.
 sharing=-XX:SharedArchiveFile
@@ -49,12 +61,15 @@ case $given in
     *)
         if [ -z "${BALSA_ARCHIVE+set}" ] && [ -n "$archive" ] && [ -r "${archive%.jsa}.aot" ]; then
             sharing=-XX:AOTCache archive=${archive%.jsa}.aot options="-Xlog:aot*=off $options"
+        elif [ -z "$archive${BALSA_ARCHIVE+set}" ] && can_save_archive; then
+            first=$cache/first.jsa
+            [ ! -w "$lib" ] || first=$beside/first.jsa
         fi
         ;;
 esac
 
-set -f # the options are split at blanks, but a * in them is no pattern of file names
 # shellcheck disable=SC2086
 exec "$java" "@$home/bin/jvm-node.options" ${archive:+"$sharing=$archive" "-Dbalsa.archive=$archive"} \
+    ${first:+-XX:+RecordDynamicDumpInfo "-Dbalsa.first-archive=$first"} \
     -Dbalsa.home="$home" -Dbalsa.lib="$lib" -Dlogback.configurationFile="$home/conf/logback.xml" \
     $options -cp "$jars" io.balsa.launcher.Main "$@"

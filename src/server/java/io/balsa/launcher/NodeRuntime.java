@@ -29,8 +29,9 @@ import org.slf4j.Logger;
  * The actor system of one node, from its start to the end of the process.
  *
  * <p>SIGTERM and SIGINT run Pekko's coordinated shutdown: a leader transfers its leadership, the journal syncs, and the
- * process exits with 0. The process ends within {@link #STOP_TIMEOUT} in any case, and a moment for the last lines of
- * the log; acknowledged entries are on disk already. A node that has failed skips these steps and only ends.
+ * process exits with 0. The node stops within {@link #STOP_TIMEOUT} in any case; acknowledged entries are on disk
+ * already. Only the last lines of the log and the {@link FirstArchive} follow. A node that has failed skips these steps
+ * and only ends.
  */
 final class NodeRuntime {
     /** The longest time that stopping may take. Container runtimes kill a process after 10 s. */
@@ -40,6 +41,7 @@ final class NodeRuntime {
     private static final Logger LOG = QueuedLogger.of(NodeRuntime.class);
 
     private final ExitReason exitReason = new ExitReason();
+    private final FirstArchive firstArchive = new FirstArchive();
     private final ActorSystem<Guardian.Command> system;
     private final Path dataDir;
 
@@ -118,8 +120,10 @@ final class NodeRuntime {
     /** Runs in the shutdown hook. Only {@code halt} can set the exit code of a process that a signal has stopped. */
     private void stop() {
         exitReason.because(NodeExitCode.OK);
+        boolean stoppedInOrder = false;
         try {
             shutDown().get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            stoppedInOrder = exitReason.isInOrder();
         } catch (TimeoutException timeout) {
             LOG.error(
                     "the node has not stopped within {} s, so the process is halted: a thread still waits, for"
@@ -129,6 +133,9 @@ final class NodeRuntime {
             LOG.error("the node did not stop in order: {}", failure.toString());
         }
         UnwrittenAudit.flushOrSave(dataDir);
+        if (stoppedInOrder) {
+            firstArchive.saveIfWanted();
+        }
         Runtime.getRuntime().halt(exitReason.await().code());
     }
 

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +135,26 @@ final class NodeScriptIT {
         Shell.Result stale = Shell.run(home.resolve("bin/node.sh").toString(), "--version");
         assertThat(stale.text()).isEqualTo(used.text());
         assertThat(stale.err().lines()).singleElement().asString().contains("no class archive", "run bin/cds.sh");
+    }
+
+    /** {@code StartScriptsIT} has the cases in which a node saves none. */
+    @Test
+    @Tag("platform")
+    void aNodeWithoutAnArchiveSavesOneWhenItStops() throws Exception {
+        Path home = install(Files.createDirectory(folder.resolve("fresh")));
+        Process node = start("first", home.resolve("bin/node.sh").toString(), conf(Ports.free()));
+        Waiting.await("the node is up", () -> said("first").contains(" is up: "));
+        assertThat(node.waitFor(10, TimeUnit.SECONDS))
+                .as("the shortest run that counts")
+                .isFalse();
+
+        node.destroy();
+
+        assertThat(exitOf(node)).isZero();
+        assertThat(said("first").lines()).last().asString().startsWith("saving the class archive");
+        Path loaded = folder.resolve("loaded");
+        Shell.run(Map.of("JAVA_OPTS", "-Xlog:class+load:file=" + loaded), home + "/bin/node.sh", "--version");
+        assertThat(loaded).content().contains("io.balsa.launcher.Main source: shared objects file (top)");
     }
 
     /** A service asks for the archives at each start, and its environment may name the data of a real node. */

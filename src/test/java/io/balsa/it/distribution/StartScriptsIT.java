@@ -27,6 +27,7 @@ final class StartScriptsIT {
             case $* in
                 -fullversion) echo "openjdk full version \\"${RELEASE:-25.0.1+1}\\"" >&2 ;;
                 *-XshowSettings:system*) printf '    CPU Period: 100000us\\n    CPU Quota: %s\\n' "${QUOTA:--1}" >&2 ;;
+                *-XX:+RecordDynamicDumpInfo?-version) [ -z "${NO_SHARING:-}" ] ;;
                 *) printf '%s\\n' "$@" "LC_ALL=${LC_ALL:-}" ;;
             esac
             """;
@@ -114,15 +115,36 @@ final class StartScriptsIT {
     }
 
     @Test
+    void aNodeWithoutAnArchiveSavesOneForLaterNodesAndClients() throws Exception {
+        String option = "-Dbalsa.first-archive=";
+        for (String variable : List.of("BALSA_ARCHIVE=", "QUOTA=50000us", "JAVA_OPTS=-Xshare:off", "NO_SHARING=1")) {
+            assertThat(arguments("node.sh", variable)).as(variable).noneMatch(word -> word.startsWith(option));
+        }
+        List<String> first = arguments("node.sh");
+        Path archive = Path.of(
+                first.get(first.indexOf("-XX:+RecordDynamicDumpInfo") + 1).substring(option.length()));
+        assertThat(archive.getParent().getParent()).isEqualTo(home.resolve("lib"));
+
+        Files.createDirectory(archive.getParent());
+        Files.createFile(archive);
+
+        assertThat(arguments("node.sh"))
+                .contains("-XX:SharedArchiveFile=" + archive)
+                .doesNotContain("-XX:+RecordDynamicDumpInfo");
+        assertThat(arguments("client.sh")).contains("-XX:SharedArchiveFile=" + archive);
+    }
+
+    @Test
     void anArchiveIsOnlyForItsJavaAndTheBytesOfItsJars() throws Exception {
         String script = "home=$0; . \"$home/bin/java.sh\"; archive_folders; mkdir \"$beside\"; : >\"$beside/node.jsa\"";
         Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString());
 
         assertThat(arguments("node.sh")).anyMatch(word -> word.endsWith("node.jsa"));
-        assertThat(arguments("node.sh", "RELEASE=25.0.1+2")).noneMatch(word -> word.endsWith(".jsa"));
-        assertThat(arguments("node.sh", "BALSA_ARCHIVE=")).noneMatch(word -> word.endsWith(".jsa"));
+        assertThat(arguments("node.sh", "RELEASE=25.0.1+2"))
+                .noneMatch(word -> word.startsWith("-XX:SharedArchiveFile"));
+        assertThat(arguments("node.sh", "BALSA_ARCHIVE=")).noneMatch(word -> word.startsWith("-XX:SharedArchiveFile"));
         writeJar("new");
-        assertThat(arguments("node.sh")).noneMatch(word -> word.endsWith(".jsa"));
+        assertThat(arguments("node.sh")).noneMatch(word -> word.startsWith("-XX:SharedArchiveFile"));
     }
 
     /** BusyBox has no program {@code locale}, and its {@code ls} prints dates in the time zone of the caller. */
