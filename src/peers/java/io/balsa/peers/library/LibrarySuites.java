@@ -1,5 +1,6 @@
 package io.balsa.peers.library;
 
+import io.balsa.peers.run.Cold;
 import io.balsa.peers.run.Delays;
 import io.balsa.peers.run.Plan;
 import io.balsa.peers.run.Subject;
@@ -39,7 +40,7 @@ public final class LibrarySuites {
             delays.set(SYNC, ROUND_TRIP);
             delays.begin();
             compare("round trip of 1 ms, sync of 2 ms");
-            Turns.compare("the same with one follower at 30 ms, 64 in flight", plan.turns(), clusters, cluster -> {
+            Turns.compareWarm("the same with one follower at 30 ms, 64 in flight", plan, clusters, cluster -> {
                 delays.set(SYNC, ROUND_TRIP);
                 delays.setRoundTripTo(cluster.follower(), FAR);
                 return cluster.load(64, plan.turn());
@@ -48,6 +49,20 @@ public final class LibrarySuites {
         }
         for (LibraryCluster cluster : clusters) {
             cluster.remove();
+        }
+        if (plan.has(Suite.COLD_LIBRARY)) {
+            cold();
+        }
+    }
+
+    private void cold() throws Exception {
+        for (int inFlight : List.of(1, 64)) {
+            Cold.compare(
+                    "library on loopback, " + inFlight + " in flight",
+                    plan.turns(),
+                    plan.subjects(Suite.COLD_LIBRARY),
+                    LibraryCluster::new,
+                    (cluster, time) -> cluster.load(inFlight, time));
         }
     }
 
@@ -67,9 +82,9 @@ public final class LibrarySuites {
 
     private void compare(String setting) throws Exception {
         for (int inFlight : IN_FLIGHT) {
-            Turns.compare(
+            Turns.compareWarm(
                     setting + ", " + inFlight + " in flight",
-                    plan.turns(),
+                    plan,
                     clusters,
                     cluster -> cluster.load(inFlight, plan.turn()));
         }

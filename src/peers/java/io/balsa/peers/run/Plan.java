@@ -24,6 +24,7 @@ public final class Plan {
             paramLabel = "SUITE",
             description = {
                 "Any of ${COMPLETION-CANDIDATES}; default: library.",
+                "cold_library and cold_http measure seconds 10 to 30 after a start.",
                 "data compares reads, scans and large values.",
                 "persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL."
             })
@@ -51,7 +52,8 @@ public final class Plan {
     @Option(
             names = "--warmup",
             paramLabel = "S",
-            description = "Load before the turns: half for watch, none for idle, 4 s for failover; default: 60.")
+            description =
+                    "Load before the turns, and the most that each load adds until compilers are idle; default: 60.")
     private int warmup = 60;
 
     @Option(

@@ -15,6 +15,8 @@ public enum Suite {
     DATA("etcd"),
     RESTART("etcd"),
     START(""),
+    COLD_LIBRARY("jgroups-raft sofajraft"),
+    COLD_HTTP("etcd"),
     PERSISTENCE("jdbc");
 
     private final String others;

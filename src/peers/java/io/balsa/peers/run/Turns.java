@@ -19,11 +19,33 @@ public final class Turns {
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final int MOST_LOOKS = 15;
 
+    private static final String COMPILERS = "compilers % of a core";
+    private static final double IDLE_PERCENT = 5;
+
     private Turns() {}
 
     /** One turn of one cluster. */
     public interface Turn<T> {
         Figures take(T cluster) throws Exception;
+    }
+
+    /** Repeats the turn of each cluster until its compilers are nearly idle, and then compares the clusters. */
+    public static <T extends Nodes> void compareWarm(String title, Plan plan, List<T> clusters, Turn<T> turn)
+            throws Exception {
+        for (T cluster : clusters) {
+            long end = System.nanoTime() + plan.warmup().toNanos();
+            double percent;
+            do {
+                percent = withCompilers(cluster, turn).of(COMPILERS);
+            } while (percent > IDLE_PERCENT && System.nanoTime() - end < 0);
+        }
+        compare(title, plan.turns(), clusters, cluster -> withCompilers(cluster, turn));
+    }
+
+    /** The other clusters are idle meanwhile, so all compiling is for this one or for its clients. */
+    static <T> Figures withCompilers(T cluster, Turn<T> turn) throws Exception {
+        Compilers before = Compilers.now();
+        return turn.take(cluster).with(COMPILERS, before.percentSince());
     }
 
     /** Every other round goes backwards, so that a machine that slows down favors no system. */
@@ -98,6 +120,9 @@ public final class Turns {
                         turn -> balsa.get(turn).of(column) / other.get(turn).of(column))
                 .sorted()
                 .toArray();
+        if (!Double.isFinite(ratios[ratios.length - 1])) {
+            return "";
+        }
         return String.format(Locale.ROOT, " (%.2f, %.2f-%.2f)", middle(ratios), ratios[0], ratios[ratios.length - 1]);
     }
 

@@ -76,10 +76,7 @@ public final class DataSuite {
             clients.get(cluster).ask("prepare", Duration.ZERO);
         }
         for (Load load : LOADS) {
-            for (HttpServers cluster : clusters) {
-                measure(cluster, load, plan.warmup().dividedBy(LOADS.size()));
-            }
-            Turns.compare(load.title(), plan.turns(), clusters, cluster -> measure(cluster, load, plan.turn()));
+            Turns.compareWarm(load.title(), plan, clusters, cluster -> measure(cluster, load, plan.turn()));
         }
     }
 

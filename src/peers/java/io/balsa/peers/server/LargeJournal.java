@@ -56,9 +56,9 @@ public final class LargeJournal {
         for (Nodes node : both) {
             applications.get(node).measure("write 1000", plan.warmup().dividedBy(2));
         }
-        Turns.compare(
+        Turns.compareWarm(
                 "events of 1,000 entities",
-                plan.turns(),
+                plan,
                 both,
                 node -> applications.get(node).measure("write 1000", plan.turn()));
         Application ofFull = applications.get(both.getFirst());

@@ -64,9 +64,6 @@ public final class PersistenceSuite {
             applications.get(cluster).measure("follow 0", plan.warmup().dividedBy(4));
         }
         compare("from a write to a live query by tag, with 5 ms between writes", "follow 5");
-        for (Nodes cluster : withProjections()) {
-            applications.get(cluster).prepare(PROJECT);
-        }
         compare("events of an exactly-once projection that counts for 1,000 entities", PROJECT, withProjections());
         catchUp();
     }
@@ -75,7 +72,6 @@ public final class PersistenceSuite {
     private void catchUp() throws Exception {
         for (Nodes cluster : clusters) {
             applications.get(cluster).prepare(FILL_MANY);
-            applications.get(cluster).prepare("byTag 100000 old");
         }
         compare("catching up with 1,000,000 events by tag", "byTag 1000000 many");
         Turns.compare("the same events by slices, and by tag for jdbc", plan.turns(), clusters, cluster -> {
@@ -102,9 +98,6 @@ public final class PersistenceSuite {
         start(watched);
         applications.get(watched).prepare("openIdleQueries 1000");
         List<Nodes> both = List.of(watched, clusters.getFirst());
-        for (Nodes cluster : both) {
-            applications.get(cluster).measure("write 1", plan.warmup().dividedBy(WARMUP.size()));
-        }
         compare("events of one entity beside 1,000 idle live queries by id, against none", "write 1", both);
         applications.remove(watched).close();
         watched.remove();
@@ -124,7 +117,7 @@ public final class PersistenceSuite {
 
     private void compare(String title, String order, List<Nodes> among) throws Exception {
         Duration time = plan.turn();
-        Turns.compare(title, plan.turns(), among, cluster -> {
+        Turns.compareWarm(title, plan, among, cluster -> {
             cluster.leader(); // fails unless the standby is still synchronous
             return applications.get(cluster).measure(order, time);
         });

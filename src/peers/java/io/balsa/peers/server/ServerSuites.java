@@ -1,5 +1,6 @@
 package io.balsa.peers.server;
 
+import io.balsa.peers.run.Cold;
 import io.balsa.peers.run.Figures;
 import io.balsa.peers.run.Nodes;
 import io.balsa.peers.run.Place;
@@ -60,6 +61,25 @@ public final class ServerSuites {
         for (Servers cluster : clusters) {
             cluster.remove();
         }
+        if (plan.has(Suite.COLD_HTTP)) {
+            cold();
+        }
+    }
+
+    private void cold() throws Exception {
+        for (Subject subject : plan.subjects(Suite.COLD_HTTP)) {
+            if (Servers.of(subject) instanceof BalsaServers balsa) {
+                balsa.prepare();
+            }
+        }
+        for (int connections : List.of(1, 64)) {
+            Cold.compare(
+                    "HTTP PUT at the leader, connections: " + connections,
+                    plan.turns(),
+                    plan.subjects(Suite.COLD_HTTP),
+                    subject -> (HttpServers) Servers.of(subject),
+                    (cluster, time) -> cluster.putMany(cluster.leader(), connections, time));
+        }
     }
 
     private void start(Subject subject) throws Exception {
@@ -82,14 +102,14 @@ public final class ServerSuites {
             cluster.putMany(cluster.follower(), 32, time);
         }
         for (int connections : List.of(1, 32, 64)) {
-            Turns.compare(
+            Turns.compareWarm(
                     "HTTP PUT at the leader, connections: " + connections,
-                    plan.turns(),
+                    plan,
                     withHttp,
                     cluster -> cluster.putMany(cluster.leader(), connections, plan.turn()));
-            Turns.compare(
+            Turns.compareWarm(
                     "HTTP PUT at a follower, connections: " + connections,
-                    plan.turns(),
+                    plan,
                     withHttp,
                     cluster -> cluster.putMany(cluster.follower(), connections, plan.turn()));
         }
@@ -102,14 +122,14 @@ public final class ServerSuites {
             crowds.get(cluster).lock(RIVALS, plan.warmup().dividedBy(2));
             crowds.get(cluster).lock(1, plan.warmup().dividedBy(2));
         }
-        Turns.compare(
+        Turns.compareWarm(
                 "acquire and release",
-                plan.turns(),
+                plan,
                 clusters,
                 cluster -> crowds.get(cluster).lock(1, plan.turn()));
-        Turns.compare(
+        Turns.compareWarm(
                 "hand-over of a lock among " + RIVALS + " clients",
-                plan.turns(),
+                plan,
                 clusters,
                 cluster -> crowds.get(cluster).lock(RIVALS, plan.turn()));
         for (Crowd crowd : crowds.values()) {
@@ -124,9 +144,9 @@ public final class ServerSuites {
             crowds.get(cluster).watch();
             crowds.get(cluster).write(plan.warmup().dividedBy(2));
         }
-        Turns.compare(
+        Turns.compareWarm(
                 "a write to " + WATCHERS + " watchers",
-                plan.turns(),
+                plan,
                 clusters,
                 cluster -> crowds.get(cluster).write(plan.turn()));
         for (Crowd crowd : crowds.values()) {

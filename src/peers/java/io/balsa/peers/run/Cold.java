@@ -1,0 +1,52 @@
+package io.balsa.peers.run;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+
+/** Measures seconds 10 to 30 after the start of a cluster, which is under load from its first leader on. */
+public final class Cold {
+    private static final Duration BEGIN = Duration.ofSeconds(10);
+    private static final Duration END = Duration.ofSeconds(30);
+    private static final Duration SHORTEST_LOAD = Duration.ofSeconds(1);
+
+    private Cold() {}
+
+    /** A load that lasts for a time. */
+    public interface Load<T> {
+        Figures put(T cluster, Duration time) throws Exception;
+    }
+
+    /** Starts a new cluster for each turn. */
+    public static <T extends Nodes> void compare(
+            String title, int turns, List<Subject> subjects, Function<Subject, T> create, Load<T> load)
+            throws Exception {
+        Turns.compare(
+                title + ", seconds 10 to 30 after the start",
+                turns,
+                subjects.stream().map(create).toList(),
+                row -> turn(create.apply(row.subject()), load));
+    }
+
+    private static <T extends Nodes> Figures turn(T cluster, Load<T> load) throws Exception {
+        long began = System.nanoTime();
+        cluster.start();
+        cluster.leader();
+        Duration elected = since(began);
+        if (BEGIN.minus(elected).compareTo(SHORTEST_LOAD) >= 0) {
+            load.put(cluster, BEGIN.minus(elected));
+        }
+        Duration left = END.minus(since(began));
+        if (left.compareTo(SHORTEST_LOAD) < 0) {
+            throw new IOException(cluster.subject().name() + " took " + elected + " to start; use an idle host");
+        }
+        Figures figures = Turns.withCompilers(cluster, running -> load.put(running, left));
+        cluster.remove();
+        return figures.with("leader after s", elected.toMillis() / 1e3);
+    }
+
+    private static Duration since(long began) {
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+}
