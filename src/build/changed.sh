@@ -90,6 +90,7 @@ is_built() {
         [ -z "$(find pom.xml src -name pom.xml -newer $libraries)" ] &&
         [ -z "$(find target/client/classes target/core/classes target/rocksdb/classes target/server/classes -name '*.class' \
             \( -newer $libraries -o -newer "$distribution.tar.gz" \))" ] &&
+        ! stale_sources | grep -q /tls/keys/ && # only Maven points these classes to the copy of Bouncy Castle
         [ "$(stale_sources | wc -l)" -le $most_files ]
 }
 

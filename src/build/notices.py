@@ -19,6 +19,9 @@ The folder lib has these libraries unchanged, each under its own licence. The fi
 The native libraries in rocksdbjni also contain bzip2, LZ4, Snappy, zlib and Zstandard, and those in lz4-java LZ4 and
 xxHash, each under its own permissive licence. Balsa uses RocksDB under Apache-2.0, one of its two licences.
 
+The jar of balsa-core has a part of Bouncy Castle (bcprov-jdk18on) in the package io.balsa.shaded.bouncycastle. Its MIT
+licence is in that jar, as META-INF/LICENSE.md.
+
 The folder site has the theme of mdBook (MPL-2.0, <https://github.com/rust-lang/mdBook>) with the scripts and fonts that
 it bundles, and the scripts of Javadoc. Their notices are in those files, in site/fonts and in site/api/legal.
 

@@ -19,7 +19,7 @@
     <module.name>io.balsa.core</module.name>
     <api.skip>false</api.skip>
     <!-- No program can use these members without internal classes, or name the records of a private interface. -->
-    <api.internal>io.balsa.role.Environment#Environment(*,*,*,*,*,*,*,*,*,*,*);io.balsa.kv.Placement$OnDisk;io.balsa.kv.Placement$OnHeap;io.balsa.client.RaftClient$Setup#RaftClient$Setup(*,*,*,*,*,*);io.balsa.client.RaftClient$Setup#dialer()</api.internal>
+    <api.internal>io.balsa.shaded;io.balsa.role.Environment#Environment(*,*,*,*,*,*,*,*,*,*,*);io.balsa.kv.Placement$OnDisk;io.balsa.kv.Placement$OnHeap;io.balsa.client.RaftClient$Setup#RaftClient$Setup(*,*,*,*,*,*);io.balsa.client.RaftClient$Setup#dialer()</api.internal>
   </properties>
 
   <!-- Programs that embed a node bring their own logging backend and HTTP server. -->
@@ -50,11 +50,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
-    </dependency>
-    <!-- Reads PEM, and issues the certificates of raft.tls.secret-file. It is not loaded without TLS. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <!-- Only programs that use io.balsa.coordination.shedlock need it, and they have it already. -->
     <dependency>
@@ -102,21 +97,23 @@
                   <include>io.balsa:balsa-client</include>
                 </includes>
               </artifactSet>
-              <!-- The core depends on the libraries that the client has copied, so that a program can update them. -->
+              <!--
+                Pekko brings the modules of Jackson that the client has copied. The copy of Bouncy Castle stays: Pekko
+                would verify the signature of the whole library at each start, and that signature breaks a single jar.
+              -->
               <filters>
                 <filter>
                   <artifact>io.balsa:balsa-client</artifact>
                   <excludes>
-                    <exclude>META-INF/**</exclude>
-                    <exclude>io/balsa/shaded/**</exclude>
+                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>io/balsa/shaded/jackson/**</exclude>
                   </excludes>
                 </filter>
               </filters>
               <relocations>
-                <relocation>
-                  <pattern>io.balsa.shaded.bouncycastle</pattern>
-                  <shadedPattern>org.bouncycastle</shadedPattern>
-                </relocation>
                 <relocation>
                   <pattern>io.balsa.shaded.jackson</pattern>
                   <shadedPattern>com.fasterxml.jackson.datatype</shadedPattern>

@@ -153,6 +153,12 @@
       <artifactId>shedlock-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Before the phase package, tests get the client's classes without their copy of it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For a node beside a Pekko Cluster. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>

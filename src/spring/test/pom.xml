@@ -42,6 +42,12 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Before the phase package, tests get the client's classes without their copy of it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-spring-boot-starter</artifactId>
