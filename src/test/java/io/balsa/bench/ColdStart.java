@@ -69,7 +69,9 @@ final class ColdStart implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(home.resolve("bin/node.sh").toString(), conf.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(name + ".log").toFile());
-        builder.environment().put("BALSA_ARCHIVE", archives ? archive("node") : "");
+        if (archives) {
+            builder.environment().put("BALSA_ARCHIVE", archive("node"));
+        }
         builder.environment().put("RAFT_DATA_DIR", folder.resolve("data").toString());
         start(name, builder);
     }
