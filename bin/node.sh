@@ -48,6 +48,7 @@ set -f # the options are split at blanks, but a * in them is no pattern of file 
 first=
 can_save_archive() {
     case "$options $given" in *TieredStopAtLevel=1*) return 1 ;; esac
+    case $options in *-Xlog* | *PreTouch*) return 1 ;; esac # the trial below would rotate a log, or touch the heap
     [ -w "$lib" ] || [ -w "${XDG_CACHE_HOME:-${HOME:-}}" ] || return
     # shellcheck disable=SC2086
     "$java" "@$home/bin/jvm-node.options" $options -XX:+RecordDynamicDumpInfo -version >/dev/null 2>&1

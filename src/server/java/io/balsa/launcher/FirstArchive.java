@@ -3,19 +3,25 @@ package io.balsa.launcher;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 
+import io.balsa.threads.QueuedLogger;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
 import javax.management.ObjectName;
+import org.slf4j.Logger;
 
 /**
  * Saves the classes of this process as an archive for later starts, if {@code bin/node.sh} has found none. Java pauses
@@ -25,28 +31,35 @@ final class FirstArchive {
     /** A node that has run for a shorter time may not have loaded the classes of a whole start. */
     private static final Duration SHORTEST_RUN = Duration.ofSeconds(10);
 
+    private static final int KEPT = 3;
+    private static final Logger LOG = QueuedLogger.of(FirstArchive.class);
+
     private final Optional<Path> wanted =
             Optional.ofNullable(System.getProperty("balsa.first-archive")).map(Path::of);
     private final long began = System.nanoTime();
 
-    /** Call it after the last line of the log. A failure only leaves the next start as slow as this one. */
-    void saveIfWanted() {
-        if (wanted.isEmpty() || System.nanoTime() - began < SHORTEST_RUN.toNanos() || Files.exists(wanted.get())) {
-            return;
-        }
+    /** Returns the archive to save, if there is one, and logs that. */
+    Optional<Path> announce() {
+        Optional<Path> due = wanted.filter(_ -> System.nanoTime() - began >= SHORTEST_RUN.toNanos())
+                .filter(Files::notExists);
+        due.ifPresent(archive -> LOG.info("saving the class archive {} for faster starts", archive));
+        return due;
+    }
+
+    /** Call it after the last line of the log. It prints nothing, because a write to a full pipe would never end. */
+    static void save(Path archive) {
         try {
-            Files.createDirectories(wanted.get().getParent());
-            System.err.println("saving the class archive " + wanted.get() + " once, for faster starts");
+            Files.createDirectories(archive.getParent());
             System.setOut(new PrintStream(OutputStream.nullOutputStream())); // Java would report a visit of jcmd
-            save(wanted.get());
-        } catch (IOException | JMException | JMRuntimeException failed) {
-            System.err.println("the class archive was not saved, so run bin/cds.sh for faster starts: " + failed);
+            dump(archive);
+            removeOlder(archive);
+        } catch (IOException | UncheckedIOException | JMException | JMRuntimeException _) {
+            // At worst the next start is as slow as this one.
         }
     }
 
     /** Java crashes on an archive with missing bytes, so the file gets its name only when it is on disk. */
-    private static void save(Path archive) throws IOException, JMException {
-        removeOlder(archive);
+    private static void dump(Path archive) throws IOException, JMException {
         Path draft = archive.resolveSibling(
                 archive.getFileName() + "." + ProcessHandle.current().pid());
         try {
@@ -65,13 +78,18 @@ final class FirstArchive {
         }
     }
 
-    /** Each update of Java or of the jars begins another folder. */
+    /** Each update of Java or of the jars begins another folder. Several versions may be in use. */
     private static void removeOlder(Path archive) throws IOException {
-        try (DirectoryStream<Path> folders =
-                Files.newDirectoryStream(archive.getParent().getParent(), "cds-*")) {
-            for (Path folder : folders) {
-                Files.deleteIfExists(folder.resolve(archive.getFileName()));
-            }
+        List<File> newestFirst;
+        try (Stream<Path> folders = Files.list(archive.getParent().getParent())) {
+            newestFirst = folders.map(
+                            folder -> folder.resolve(archive.getFileName()).toFile())
+                    .filter(File::isFile)
+                    .sorted(Comparator.comparingLong(File::lastModified).reversed())
+                    .toList();
+        }
+        for (File old : newestFirst.stream().skip(KEPT).toList()) {
+            Files.deleteIfExists(old.toPath());
         }
     }
 }

@@ -14,6 +14,7 @@ import io.balsa.threads.QueuedLogger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -132,10 +133,9 @@ final class NodeRuntime {
         } catch (InterruptedException | ExecutionException failure) {
             LOG.error("the node did not stop in order: {}", failure.toString());
         }
+        Optional<Path> archive = stoppedInOrder ? firstArchive.announce() : Optional.empty();
         UnwrittenAudit.flushOrSave(dataDir);
-        if (stoppedInOrder) {
-            firstArchive.saveIfWanted();
-        }
+        archive.ifPresent(FirstArchive::save);
         Runtime.getRuntime().halt(exitReason.await().code());
     }
 

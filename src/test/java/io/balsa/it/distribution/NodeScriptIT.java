@@ -151,7 +151,7 @@ final class NodeScriptIT {
         node.destroy();
 
         assertThat(exitOf(node)).isZero();
-        assertThat(said("first").lines()).last().asString().startsWith("saving the class archive");
+        assertThat(said("first").lines()).last().asString().contains("saving the class archive");
         Path loaded = folder.resolve("loaded");
         Shell.run(Map.of("JAVA_OPTS", "-Xlog:class+load:file=" + loaded), home + "/bin/node.sh", "--version");
         assertThat(loaded).content().contains("io.balsa.launcher.Main source: shared objects file (top)");
