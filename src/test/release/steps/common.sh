@@ -108,7 +108,7 @@ run_client() {
 run_projects() {
     [ "$(cd "$work/$1" && echo */target/dependency/rocksdbjni-* | sed 's|/[^ ]*||g; s| scala3-persistence||')" = "persistence rocksdb" ] ||
         fail "other projects than persistence and rocksdb have rocksdbjni"
-    [ "$(jars "$1/core" | wc -l)" -eq 27 ] || fail "the core has not 27 jars"
+    [ "$(jars "$1/core" | wc -l)" -eq 26 ] || fail "the core has not 26 jars"
     ! jars "$1/spring-client" | grep -E 'balsa-core|pekko|scala' || fail "the Spring client has Pekko"
 
     local config=-Dconfig.file=$here/node.conf
