@@ -26,7 +26,7 @@ final class Starts implements Callable<Integer> {
     @Option(names = "--tries", paramLabel = "T", description = "The result is the median of so many; default: 5.")
     private int tries = 5;
 
-    @Option(names = "--archives", description = "With the archives of bin/cds.sh, which must exist; default: without.")
+    @Option(names = "--archives", description = "With the archives of bin/cds.sh; otherwise nodes use any they find.")
     private boolean archives;
 
     private final List<ColdStart.Millis> ours = new ArrayList<>();

@@ -20,7 +20,7 @@ record Compilers(Map<Path, Long> nanosByThread, long takenAt) {
         return new Compilers(nanos, System.nanoTime());
     }
 
-    /** Returns the percent of one core that the compilers have used since. */
+    /** Returns the percent of one core that they have used since. It lacks extra threads that a JVM has ended. */
     double percentSince() {
         Compilers later = now();
         long used = later.nanosByThread.entrySet().stream()
