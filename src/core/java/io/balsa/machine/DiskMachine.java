@@ -3,6 +3,7 @@ package io.balsa.machine;
 import io.balsa.InternalApi;
 import io.balsa.store.BufferedStore;
 import io.balsa.store.FrozenStore;
+import io.balsa.store.KeyedCondition;
 import io.balsa.store.ReadSet;
 import io.balsa.store.Space;
 import io.balsa.store.Store;

@@ -1,12 +1,12 @@
 package io.balsa.machine.query;
 
 import io.balsa.machine.Interrupts;
-import io.balsa.machine.KeyedCondition;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.Client;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.reply.ClientReply;
+import io.balsa.store.KeyedCondition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

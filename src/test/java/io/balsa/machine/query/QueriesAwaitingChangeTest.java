@@ -3,11 +3,11 @@ package io.balsa.machine.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Consistency;
-import io.balsa.machine.KeyedCondition;
 import io.balsa.machine.context.UnansweredQueries;
 import io.balsa.model.MachineAddress;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Target;
+import io.balsa.store.KeyedCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

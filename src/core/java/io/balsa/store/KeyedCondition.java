@@ -1,10 +1,10 @@
-package io.balsa.machine;
+package io.balsa.store;
 
 import io.balsa.InternalApi;
 import java.util.function.BooleanSupplier;
 
 /**
- * A condition of a {@link Watchable} that knows which keys it has read. The host need not evaluate it again until one
+ * The condition of a waiting query that knows which keys it has read. The host need not evaluate it again until one
  * of them is written, or the generation changes.
  */
 @InternalApi
