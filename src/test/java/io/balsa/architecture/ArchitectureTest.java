@@ -396,6 +396,7 @@ final class ArchitectureTest {
                 .that(resideInAPackage(room(room)).and(not(resideInAnyPackage(within(room)))))
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.balsa..")
+                        .and(not(resideInAPackage("io.balsa.shaded.."))) // copies of libraries
                         .and(not(resideInAnyPackage(open)))
                         .and(not(SHARED_VALUES)))
                 .as(room + " imports only itself, model, threads, dispatch and " + doors);
