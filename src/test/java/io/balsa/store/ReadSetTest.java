@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -48,7 +47,7 @@ final class ReadSetTest {
     void aWriteWakesExactlyTheConditionsThatHaveReadItsKey() {
         Random random = new Random(1);
         Supplier<String> anyKey = () -> Integer.toString(random.nextInt(81), 3);
-        Map<AtomicBoolean, Predicate<String>> asleep = new IdentityHashMap<>();
+        IdentityHashMap<AtomicBoolean, Predicate<String>> asleep = new IdentityHashMap<>();
         for (int round = 0; round < 2000; round++) {
             if (asleep.size() > 60) {
                 space.wakeQueries();
