@@ -42,7 +42,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Before the phase package, tests get the client's classes without their copy of it. -->
+    <!-- The client gets its copy of Bouncy Castle only in the phase package. Tests may run before that. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>

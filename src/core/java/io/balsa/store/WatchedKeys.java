@@ -14,7 +14,10 @@ import java.util.TreeMap;
  * share, so a write meets only the ranges under the prefixes of its key, however many others there are.
  */
 final class WatchedKeys {
-    /** More watches under one prefix all end, so that they cost once for a batch of commands and not for each write. */
+    /**
+     * If a prefix has more watches, any write under it ends them all. Their conditions then run once after the batch of
+     * commands, which costs less than comparing each write with all of them.
+     */
     private static final int MOST_COMPARED = 64;
 
     private final NavigableMap<byte[], Set<Watch>> byPrefix = new TreeMap<>(Arrays::compareUnsigned);
