@@ -30,8 +30,10 @@ final class Borrower {
     private long runningSince;
     private boolean replaced;
 
-    /** Only the borrowing thread uses it. */
+    /** Only the borrowing thread uses these two. */
     private boolean mayBorrow;
+
+    private boolean sendsBriefWork;
 
     /**
      * @param turnNanos after this time with borrowed tasks, the thread begins no further one; a check gives back tasks
@@ -67,6 +69,14 @@ final class Borrower {
 
     void mayBorrow(boolean allowed) {
         mayBorrow = allowed;
+    }
+
+    boolean sendsBriefWork() {
+        return sendsBriefWork;
+    }
+
+    void sendsBriefWork(boolean now) {
+        sendsBriefWork = now;
     }
 
     synchronized void borrow(Runnable task, SharingPool lender) {

@@ -8,7 +8,7 @@ enum Sharing {
     KEEPS_TASKS,
     /**
      * The same, and its tasks run the user's state machine. Its thread is never replaced, and borrows only after {@link
-     * SharingExecutor#userCodeHasEnded}.
+     * SharingExecutor#userCodeHasEnded}. It lends only for {@link SharingExecutor#sendBriefWork}.
      */
     RUNS_USER_CODE
 }

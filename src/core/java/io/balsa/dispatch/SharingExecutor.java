@@ -45,6 +45,14 @@ public final class SharingExecutor extends ExecutorServiceConfigurator {
         SharingPool.allowBorrowing();
     }
 
+    /**
+     * Sends a message to an applier, and declares that handling it neither runs code of the user nor waits for a disk.
+     * If the applier is idle, the current thread then runs it after its own task.
+     */
+    public static void sendBriefWork(Runnable send) {
+        SharingPool.sendBriefWork(send);
+    }
+
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
         ThreadFactory named =

@@ -25,11 +25,30 @@ class SharingPool extends ThreadPoolExecutor {
 
     @Override
     public void execute(Runnable task) {
-        Borrower borrower = sharing == Sharing.LENDS ? BORROWER.get() : null;
-        if (borrower != null && borrower.mayBorrow() && isIdleFor(borrower) && !isShutdown()) {
+        Borrower borrower = sharing == Sharing.KEEPS_TASKS ? null : BORROWER.get();
+        if (borrower != null && lendsTo(borrower) && isIdleFor(borrower) && !isShutdown()) {
             borrower.borrow(task, this);
         } else {
             enqueue(task);
+        }
+    }
+
+    private boolean lendsTo(Borrower borrower) {
+        return borrower.mayBorrow() && (sharing == Sharing.LENDS || borrower.sendsBriefWork());
+    }
+
+    /** Implements {@link SharingExecutor#sendBriefWork}. */
+    static void sendBriefWork(Runnable send) {
+        Borrower borrower = BORROWER.get();
+        if (borrower == null) {
+            send.run();
+            return;
+        }
+        borrower.sendsBriefWork(true);
+        try {
+            send.run();
+        } finally {
+            borrower.sendsBriefWork(false);
         }
     }
 

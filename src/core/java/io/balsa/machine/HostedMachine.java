@@ -90,6 +90,11 @@ public record HostedMachine(
         return timed.isPresent() ? timed.get().nextExpiry() : SessionMachine.NEVER;
     }
 
+    /** Only the key-value store and the locks are aware of their host, apart from a group of machines. */
+    boolean isBuiltIn() {
+        return aware != UNAWARE && group.isEmpty();
+    }
+
     public boolean isVersionedByLevel() {
         return code instanceof VersionedByLevel;
     }

@@ -101,6 +101,11 @@ public final class HostedMachines {
         return distinct;
     }
 
+    /** Returns whether there are only the key-value store and the locks, so that no code of a user runs. */
+    public boolean areAllBuiltIn() {
+        return distinct.stream().allMatch(HostedMachine::isBuiltIn);
+    }
+
     /** Returns each machine that has an ability once. */
     public <T> List<T> all(Function<HostedMachine, Optional<T>> ability) {
         return distinct.stream().map(ability).flatMap(Optional::stream).toList();

@@ -3,11 +3,13 @@ package io.balsa.role;
 import io.balsa.InternalApi;
 import io.balsa.config.Settings;
 import io.balsa.dispatch.ActorLog;
+import io.balsa.dispatch.SharingExecutor;
 import io.balsa.journal.FolderWatch;
 import io.balsa.journal.Journal;
 import io.balsa.journal.LogReader;
 import io.balsa.journal.SnapshotReceiver;
 import io.balsa.machine.HostedMachine;
+import io.balsa.machine.HostedMachines;
 import io.balsa.machine.Stored;
 import io.balsa.machine.apply.Applier;
 import io.balsa.machine.context.ApplierMessage;
@@ -29,6 +31,7 @@ import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -142,19 +145,38 @@ public final class RaftNode {
         context.watch(journal);
         ActorRef<Object> archive = context.spawn(archive(storage, self, settings.snapshots(), hosting), "archive");
         context.watch(archive);
-        ActorRef<SnapshotWriter.Command> writer = archive.narrow();
         UnansweredQueries queries = new UnansweredQueries(
                 settings.limits().maxPendingReads(), settings.limits().maxPendingBytes());
+        ActorRef<ApplierMessage> applier =
+                applier(context, hosting, applierParts(environment, storage, self, archive, queries));
+        context.watch(largeMessageReceiver(context));
+        return new Workers(
+                storage,
+                journal,
+                archive.narrow(),
+                applier,
+                briefly(applier, environment),
+                archive.narrow(),
+                archive.narrow(),
+                queries,
+                stopwatch.measures());
+    }
+
+    private static ActorRef<ApplierMessage> applier(ActorContext<?> context, Hosting hosting, ApplierParts parts) {
         ActorRef<ApplierMessage> applier = context.spawn(
-                ActorLog.namingShard(
-                        ApplierMessage.class,
-                        Applier.create(applierParts(environment, storage, self, archive, queries))),
+                ActorLog.namingShard(ApplierMessage.class, Applier.create(parts)),
                 "applier",
                 DispatcherSelector.fromConfig(hosting.applierDispatcher()));
         context.watch(applier);
-        context.watch(largeMessageReceiver(context));
-        return new Workers(
-                storage, journal, archive.narrow(), applier, writer, archive.narrow(), queries, stopwatch.measures());
+        return applier;
+    }
+
+    /** A user's state machine may block, and so may state on disk. Those stay on the applier's thread. */
+    private static Consumer<ApplierMessage> briefly(ActorRef<ApplierMessage> applier, Environment environment) {
+        boolean mayBlock = !HostedMachines.of(environment.machine()).areAllBuiltIn()
+                || Stored.anyOnDisk(
+                        environment.machine(), environment.settings().store());
+        return mayBlock ? applier::tell : message -> SharingExecutor.sendBriefWork(() -> applier.tell(message));
     }
 
     private static Behavior<Journal.Command> journal(

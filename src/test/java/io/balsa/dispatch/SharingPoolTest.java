@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,27 @@ final class SharingPoolTest {
         raft.execute(() -> journal.execute(this::note));
 
         assertThat(ranOn).succeedsWithin(LONG).isEqualTo("journal");
+    }
+
+    @Test
+    void anApplierIsBorrowedOnlyForBriefWork() {
+        SharingPool brief = pool("brief", Sharing.RUNS_USER_CODE, UNLIMITED);
+        SharingPool other = pool("other", Sharing.RUNS_USER_CODE, UNLIMITED);
+        SharingPool journal = pool("journal", Sharing.KEEPS_TASKS, UNLIMITED);
+        List<CompletableFuture<String>> threads = new ArrayList<>();
+        Consumer<SharingPool> ask = pool -> threads.add(
+                CompletableFuture.supplyAsync(() -> Thread.currentThread().getName(), pool));
+
+        CompletableFuture<Void> sent = CompletableFuture.runAsync(
+                () -> {
+                    SharingExecutor.sendBriefWork(() -> List.of(brief, journal).forEach(ask));
+                    ask.accept(other);
+                },
+                raft);
+
+        assertThat(sent).succeedsWithin(LONG);
+        assertThat(threads).allSatisfy(thread -> assertThat(thread).succeedsWithin(LONG));
+        assertThat(threads).map(CompletableFuture::join).containsExactly("raft", "journal", "other");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -21,7 +22,11 @@ public final class CommitQueue {
     private static final int MAX_MESSAGES = 4;
     private static final int MAX_BYTES = 1024 * 1024;
 
+    /** Applying more takes long enough to be worth waking the applier's own thread. */
+    private static final int BRIEF_BYTES = 4 * 1024;
+
     private final ActorRef<ApplierMessage> applier;
+    private final Consumer<ApplierMessage> briefly;
     private final RaftLog log;
     private final Deque<Pending.Batch> waiting = new ArrayDeque<>();
     private final Deque<Pending.Batch> unanswered = new ArrayDeque<>();
@@ -33,10 +38,13 @@ public final class CommitQueue {
     private boolean paused;
 
     /**
+     * @param briefly sends the applier a few small entries
      * @param startIndex the index of the last entry in the snapshot that the state machine starts from, 0 without one
      */
-    public CommitQueue(ActorRef<ApplierMessage> applier, RaftLog log, long startIndex) {
+    public CommitQueue(
+            ActorRef<ApplierMessage> applier, Consumer<ApplierMessage> briefly, RaftLog log, long startIndex) {
         this.applier = applier;
+        this.briefly = briefly;
         this.log = log;
         this.commitIndex = startIndex;
         this.sentIndex = startIndex;
@@ -135,7 +143,16 @@ public final class CommitQueue {
                     ? lastReadableIndex()
                     : blocks.get(blocks.size() - 1).last().index();
             inFlight++;
-            applier.tell(new Applier.Committed(sentIndex, blocks, answersUpTo(sentIndex)));
+            send(new Applier.Committed(sentIndex, blocks, answersUpTo(sentIndex)));
+        }
+    }
+
+    private void send(Applier.Committed committed) {
+        List<Entries> blocks = committed.blocks();
+        if (blocks.size() == 1 && blocks.getFirst().bytes() <= BRIEF_BYTES) {
+            briefly.accept(committed);
+        } else {
+            applier.tell(committed);
         }
     }
 

@@ -21,7 +21,7 @@ public record QueryAwaitingIndex(Node node, ClientRequest.Query query, long arri
 
     @Override
     public void read(long readIndex) {
-        node.workers().applier().tell(new PendingQuery(readIndex, query, arrivedAt));
+        node.workers().applierBriefly().accept(new PendingQuery(readIndex, query, arrivedAt));
     }
 
     /** Refuses the query. A client that accepts a state of limited age learns how old this server's state is. */

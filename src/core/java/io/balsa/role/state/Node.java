@@ -82,8 +82,11 @@ public final class Node {
         this.recorder = recorderOf.apply(this);
         this.log = new RaftLog(storage, workers.journal(), settings);
         this.logCompaction = new LogCompaction(this);
-        this.commitQueue =
-                new CommitQueue(workers.applier(), log, logCompaction.last().index());
+        this.commitQueue = new CommitQueue(
+                workers.applier(),
+                workers.applierBriefly(),
+                log,
+                logCompaction.last().index());
         this.history = new OwnHistory(storage.historyStore(), log, commitIndex(), workers.journal(), clock);
         this.otherHistories =
                 new OtherHistories(history, clock, peer -> folderOf(peer).isPresent());

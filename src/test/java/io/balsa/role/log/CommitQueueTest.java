@@ -47,7 +47,7 @@ final class CommitQueueTest {
         }
         storage = Storage.open(disk, options);
         log = new RaftLog(storage, journal.getRef(), settings());
-        commitQueue = new CommitQueue(applier.getRef(), log, 0);
+        commitQueue = new CommitQueue(applier.getRef(), applier.getRef()::tell, log, 0);
     }
 
     @AfterEach
