@@ -5,6 +5,7 @@ import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -23,10 +24,10 @@ record CaughtUpProbe(ActorSystem<?> node, Target target, ActorRef<RaftMessage> s
     private static final long MAX_LAG = 10_000;
 
     /**
-     * Runs a function when, for this long without a break, the server has known one leader, has applied nearly all of
-     * its log, and has answered in time.
+     * Passes the status to a function when, for this long without a break, the server has known one leader,
+     * has applied nearly all of its log, and has answered in time.
      */
-    void await(Duration steady, Runnable then) {
+    void await(Duration steady, Consumer<AdminReply.Status> then) {
         ask(new Streak(0, 0), steady.dividedBy(PAUSE), then);
     }
 
@@ -42,16 +43,16 @@ record CaughtUpProbe(ActorSystem<?> node, Target target, ActorRef<RaftMessage> s
         }
     }
 
-    private void ask(Streak streak, long pauses, Runnable then) {
+    private void ask(Streak streak, long pauses, Consumer<AdminReply.Status> then) {
         AskPattern.<RaftMessage, AdminReply>ask(
                         server, self -> new AdminRequest.GetStatus(target, 1, self), PAUSE, node.scheduler())
                 .whenCompleteAsync(
-                        (reply, silence) -> decide(streak.after(reply), pauses, then), node.executionContext());
+                        (reply, silence) -> decide(streak.after(reply), reply, pauses, then), node.executionContext());
     }
 
-    private void decide(Streak streak, long pauses, Runnable then) {
-        if (streak.answers() > pauses) {
-            then.run();
+    private void decide(Streak streak, AdminReply reply, long pauses, Consumer<AdminReply.Status> then) {
+        if (streak.answers() > pauses && reply instanceof AdminReply.Status status) {
+            then.accept(status);
         } else {
             node.scheduler().scheduleOnce(PAUSE, () -> ask(streak, pauses, then), node.executionContext());
         }

@@ -22,6 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -35,9 +36,9 @@ import org.slf4j.Logger;
  * it does. So some time after its start, a node runs a cluster of three servers in its own process. This cluster has
  * its own actor system, without network and files. It runs for about a second, and nothing of it remains.
  *
- * <p>This election must not take processor time that the real cluster needs. So it waits until that has a steady
- * leader, and is left out if the process then has no core to spare. It is not tried again later: its other disk and
- * threads make the JVM discard what it has compiled for the real node. The serializers cost little and come first.
+ * <p>It waits until the real cluster has a steady leader, and then runs even on a busy host, where a failover needs it
+ * most. It runs early, because its other disk and threads make the JVM discard some of what it has compiled for the
+ * real node. The leader leaves it out, because it has just run that code. The serializers cost little and come first.
  */
 @InternalApi
 public final class JvmWarmup {
@@ -69,14 +70,13 @@ public final class JvmWarmup {
     private final WarmupCluster warmupCluster;
     private final long end;
 
-    private JvmWarmup(CompletableFuture<?> over, Duration limit) {
+    private JvmWarmup(CompletableFuture<?> over, Duration limit, UnaryOperator<RaftMessage> wire) {
         this.over = over;
         end = System.nanoTime() + limit.toNanos();
-        warmupCluster = new WarmupCluster(config(SERVERS.get(0)).client());
+        List<NodeConfig> servers = SERVERS.stream().map(JvmWarmup::config).toList();
+        warmupCluster = new WarmupCluster(servers, wire);
         system = ActorSystem.create(
-                warmupCluster.guardian(JvmWarmup::config, SERVERS),
-                "warm-up",
-                config(SERVERS.get(0)).actorSystemConfig());
+                warmupCluster.guardian(), "warm-up", servers.getFirst().actorSystemConfig());
     }
 
     /**
@@ -95,7 +95,7 @@ public final class JvmWarmup {
                 SerializerWarmup.warmUp(Adapter.toClassic(node));
                 scheduleElection(caughtUpProbe);
             };
-            caughtUpProbe.await(BEFORE_SERIALIZERS, () -> begin(serializers));
+            caughtUpProbe.await(BEFORE_SERIALIZERS, _ -> begin(serializers));
         }
     }
 
@@ -106,14 +106,21 @@ public final class JvmWarmup {
     private static void scheduleElection(CaughtUpProbe probe) {
         if (!HAS_RUN.get()) {
             Duration turn = Duration.ofMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
-            probe.await(BEFORE_ELECTION, () -> after(turn, probe.node(), () -> holdElection(probe.node())));
+            probe.await(BEFORE_ELECTION, status -> {
+                if (!status.leader().equals(Optional.of(status.node()))) {
+                    after(turn, probe.node(), () -> holdElection(probe.node()));
+                }
+            });
         }
     }
 
     private static void holdElection(ActorSystem<?> node)
             throws InterruptedException, ExecutionException, TimeoutException {
-        if (!HAS_RUN.get() && SpareCore.exists(System::nanoTime) && HAS_RUN.compareAndSet(false, true)) {
-            run(node.getWhenTerminated().toCompletableFuture(), LONGEST);
+        if (HAS_RUN.compareAndSet(false, true)) {
+            run(
+                    node.getWhenTerminated().toCompletableFuture(),
+                    LONGEST,
+                    SerializerWarmup.wireOf(Adapter.toClassic(node)));
         }
     }
 
@@ -150,11 +157,12 @@ public final class JvmWarmup {
      *
      * @param over completed when the node ends, which ends the warm-up too
      * @param limit the longest time that it may take
+     * @param wire returns a message as its receiver gets it
      * @return the leaders, in order
      */
-    static List<NodeId> run(CompletableFuture<?> over, Duration limit)
+    static List<NodeId> run(CompletableFuture<?> over, Duration limit, UnaryOperator<RaftMessage> wire)
             throws InterruptedException, ExecutionException, TimeoutException {
-        JvmWarmup jvmWarmup = new JvmWarmup(over, limit);
+        JvmWarmup jvmWarmup = new JvmWarmup(over, limit, wire);
         try {
             List<NodeId> leaders = new ArrayList<>();
             for (int round = 0; round <= TRANSFERS; round++) {

@@ -4,14 +4,19 @@ import io.balsa.platform.MessageSerializer;
 import io.balsa.protocol.AdminRequest;
 import io.balsa.protocol.ClientRequest;
 import io.balsa.protocol.Hello;
+import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Rpc;
 import io.balsa.protocol.Subscription;
 import io.balsa.protocol.reply.AdminReply;
 import io.balsa.protocol.reply.ClientReply;
 import java.io.NotSerializableException;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
 
 /**
  * Creates Jackson's readers and writers for all messages between processes. Jackson would create each at its first use,
@@ -25,6 +30,24 @@ final class SerializerWarmup {
         if (SerializationExtension.get(system).serializerFor(Hello.class) instanceof MessageSerializer serializer) {
             all().forEach(serializer::warmUp);
         }
+    }
+
+    /**
+     * Returns a function that encodes and decodes the messages between servers with the serializers of a node. The
+     * messages of a client stay as they are, because their actor refs belong to another actor system.
+     */
+    static UnaryOperator<RaftMessage> wireOf(ActorSystem node) {
+        Serialization serialization = SerializationExtension.get(node);
+        return message -> message instanceof Rpc ? copy(message, serialization) : message;
+    }
+
+    private static RaftMessage copy(RaftMessage message, Serialization serialization) {
+        byte[] bytes = serialization.serialize(message).get();
+        Serializer serializer = serialization.findSerializerFor(message);
+        String manifest = Serializers.manifestFor(serializer, message);
+        return (RaftMessage) serialization
+                .deserialize(bytes, serializer.identifier(), manifest)
+                .get();
     }
 
     static Stream<Class<?>> all() {

@@ -2,7 +2,6 @@ package io.balsa.warmup;
 
 import io.balsa.client.RaftClient;
 import io.balsa.client.RequestQueue;
-import io.balsa.config.ClientSettings;
 import io.balsa.config.NodeConfig;
 import io.balsa.config.Settings;
 import io.balsa.kv.KeyValueMachine;
@@ -22,23 +21,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.serialization.Serialization;
-import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.Serializers;
 
 /** Three servers and a client in one actor system of their own. Each server has its disk in memory. */
 final class WarmupCluster {
     /** The logger for all messages of the warm-up. */
     static final String LOGGER = "io.balsa.rehearsal";
 
+    private final List<NodeConfig> configs;
+    private final UnaryOperator<RaftMessage> wire;
     private final RequestQueue requestQueue;
     private final Map<NodeId, NodeView> views = new ConcurrentHashMap<>();
     private final Map<String, ActorRef<RaftMessage>> servers = new ConcurrentHashMap<>();
@@ -51,8 +47,11 @@ final class WarmupCluster {
         STOP_LEADER
     }
 
-    WarmupCluster(ClientSettings client) {
-        this.requestQueue = new RequestQueue(client, System::nanoTime);
+    /** @param wire returns a message as its receiver gets it */
+    WarmupCluster(List<NodeConfig> configs, UnaryOperator<RaftMessage> wire) {
+        this.configs = configs;
+        this.wire = wire;
+        this.requestQueue = new RequestQueue(configs.getFirst().client(), System::nanoTime);
     }
 
     /** Returns the queue for commands. */
@@ -69,16 +68,18 @@ final class WarmupCluster {
     }
 
     /** Creates the guardian, which spawns the servers and the client. */
-    Behavior<Fault> guardian(Function<NodeId, NodeConfig> configs, List<NodeId> ids) {
+    Behavior<Fault> guardian() {
         return Behaviors.setup(context -> {
-            Serialization serialization = SerializationExtension.get(Adapter.toClassic(context.getSystem()));
-            for (NodeId id : ids) {
-                Settings settings = configs.apply(id).settings();
+            for (NodeConfig config : configs) {
+                Settings settings = config.settings();
                 servers.put(
                         settings.address(),
-                        spawn(context, RaftNode.create(environment(settings, serialization)), id.name()));
+                        spawn(
+                                context,
+                                RaftNode.create(environment(settings)),
+                                settings.nodeId().name()));
             }
-            NodeConfig any = configs.apply(ids.get(0));
+            NodeConfig any = configs.getFirst();
             Target target =
                     new Target(any.settings().clusterId(), any.settings().group());
             RaftClient.Setup setup = new RaftClient.Setup(
@@ -86,7 +87,7 @@ final class WarmupCluster {
                     List.copyOf(servers.keySet()),
                     any.client(),
                     System::nanoTime,
-                    (address, client) -> link(address, serialization),
+                    (address, client) -> link(address),
                     0);
             spawn(context, RaftClient.create(setup, requestQueue), RaftClient.NAME);
             return Behaviors.receive((same, fault) -> {
@@ -113,12 +114,12 @@ final class WarmupCluster {
         return context.spawn(named, name, DispatcherSelector.blocking());
     }
 
-    private Environment environment(Settings settings, Serialization serialization) {
+    private Environment environment(Settings settings) {
         NodeView view = views.computeIfAbsent(settings.nodeId(), id -> new NodeView());
         return new Environment(
                 settings,
                 new MemoryDisk(),
-                (peer, address, context) -> link(address, serialization),
+                (peer, address, context) -> link(address),
                 System::nanoTime,
                 new SplittableRandom(),
                 new KeyValueMachine(),
@@ -129,22 +130,12 @@ final class WarmupCluster {
                 Engine.Provider.onClassPath());
     }
 
-    /** Returns a link that encodes and decodes each message, as between processes. */
-    private Link link(String address, Serialization serialization) {
+    private Link link(String address) {
         return message -> {
             ActorRef<RaftMessage> server = servers.get(address);
             if (server != null) {
-                server.tell(copy(message, serialization));
+                server.tell(wire.apply(message));
             }
         };
-    }
-
-    private static RaftMessage copy(RaftMessage message, Serialization serialization) {
-        byte[] bytes = serialization.serialize(message).get();
-        Serializer serializer = serialization.findSerializerFor(message);
-        String manifest = Serializers.manifestFor(serializer, message);
-        return (RaftMessage) serialization
-                .deserialize(bytes, serializer.identifier(), manifest)
-                .get();
     }
 }

@@ -76,7 +76,7 @@ final class CaughtUpProbeTest {
                 .build());
         CompletableFuture<Integer> begun = new CompletableFuture<>();
         new CaughtUpProbe(kit.system(), new Target("test", "main"), server)
-                .await(steady, () -> begun.complete(questions.get()));
+                .await(steady, _ -> begun.complete(questions.get()));
 
         for (int passed = 0; passed < 1000 && !begun.isDone(); passed++) {
             ManualTime.get(kit.system()).timePasses(PAUSE.dividedBy(4));

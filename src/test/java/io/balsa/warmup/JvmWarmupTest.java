@@ -33,9 +33,21 @@ final class JvmWarmupTest {
     /** The warm-up takes a second or two, and longer when the machine is busy with other tests. */
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
+    private static ActorTestKit kitOfANode() {
+        return ActorTestKit.create(PekkoSettings.complete(
+                ConfigFactory.parseString("pekko.actor.provider = local").withFallback(ConfigFactory.load())));
+    }
+
     @Test
     void leadershipIsTransferredAndAtLastTheLeaderStops() throws Exception {
-        List<NodeId> leaders = JvmWarmup.run(new CompletableFuture<>(), LIMIT);
+        ActorTestKit node = kitOfANode();
+        List<NodeId> leaders;
+        try {
+            leaders = JvmWarmup.run(
+                    new CompletableFuture<>(), LIMIT, SerializerWarmup.wireOf(Adapter.toClassic(node.system())));
+        } finally {
+            node.shutdownTestKit();
+        }
 
         assertThat(leaders).hasSize(7);
         assertThat(Set.copyOf(leaders)).hasSizeGreaterThan(1);
@@ -45,7 +57,8 @@ final class JvmWarmupTest {
     void itEndsWithTheNode() {
         CompletableFuture<Void> over = CompletableFuture.completedFuture(null);
 
-        assertThatThrownBy(() -> JvmWarmup.run(over, LIMIT)).isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> JvmWarmup.run(over, LIMIT, message -> message))
+                .isInstanceOf(CancellationException.class);
     }
 
     /** Operators must not confuse the elections of the warm-up with those of the node. */
@@ -58,7 +71,7 @@ final class JvmWarmupTest {
         root.addAppender(lines);
         root.setLevel(Level.INFO);
         try {
-            JvmWarmup.run(new CompletableFuture<>(), LIMIT);
+            JvmWarmup.run(new CompletableFuture<>(), LIMIT, message -> message);
         } finally {
             root.setLevel(before);
             root.detachAppender(lines);
@@ -68,8 +81,7 @@ final class JvmWarmupTest {
 
     @Test
     void allWordsAreLearnt() throws Exception {
-        ActorTestKit kit = ActorTestKit.create(PekkoSettings.complete(
-                ConfigFactory.parseString("pekko.actor.provider = local").withFallback(ConfigFactory.load())));
+        ActorTestKit kit = kitOfANode();
         try {
             String binding = kit.system().settings().config().getString("raft.serializer");
             SerializerWarmup.warmUp(Adapter.toClassic(kit.system()));
