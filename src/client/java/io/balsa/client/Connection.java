@@ -23,14 +23,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The client of a cluster whose nodes run in other processes. One connection serves all threads of a program.
  *
- * <p>It connects on its first request, in one of two ways. All methods work with both.
+ * <p>It connects in one of two ways, and can be opened while the cluster is down. All methods work with both.
  *
  * <ul>
  *   <li>With addresses such as {@code http://host:8051}, it opens one connection to the HTTP port of a node, even
- *       through NAT or a load balancer. This needs only {@code balsa-client}.
+ *       through NAT or a load balancer. This needs only {@code balsa-client}, and happens at the first request.
  *   <li>With addresses such as {@code host:7051}, it is an actor, and needs {@code balsa-core}. Nodes connect back to
  *       send their answers. They use the address of this host on the route to them, or
- *       {@code pekko.remote.artery.canonical.hostname}, and a free port.
+ *       {@code pekko.remote.artery.canonical.hostname}, and a free port. Opening it waits for the first answer, at most
+ *       as long again as its start has taken.
  * </ul>
  *
  * <p>A program may have both jars, in the same version.

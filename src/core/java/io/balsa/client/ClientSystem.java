@@ -11,8 +11,10 @@ import io.balsa.protocol.Target;
 import io.balsa.startup.ActorSystemStarter;
 import io.balsa.startup.NetworkSettings;
 import io.balsa.threads.ClientEnvironment;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -48,6 +50,7 @@ final class ClientSystem implements Transport.Actors {
      * still need the client.
      */
     private static Connection open(List<String> endpoints, Target target, Config given, boolean learnsMembers) {
+        long began = System.nanoTime();
         // With a node's file and the secret, the client would otherwise issue itself the certificate of that node.
         Config config = ClassPath.withDefaults(given).withValue("raft.node-id", ConfigValueFactory.fromAnyRef(null));
         endpoints.forEach(PeerAddress::checked);
@@ -64,8 +67,23 @@ final class ClientSystem implements Transport.Actors {
         if (learnsMembers) {
             system.tell(new RaftClient.LearnMembers());
         }
-        return OwnedTransport.open(
+        Connection connection = OwnedTransport.open(
                 system, requestQueue, system::terminate, ActorSystemStarter.whenEnded(system), system.log());
+        if (learnsMembers) {
+            awaitFirstAnswer(connection, setup.endpoints(), Duration.ofNanos(System.nanoTime() - began));
+        }
+        return connection;
+    }
+
+    /**
+     * The first exchange with a node loads much of Artery and Jackson. On a slow or busy host, that would use up the
+     * timeout of the program's first request. It takes less time than the start of the actor system, on any host.
+     */
+    private static void awaitFirstAnswer(Connection connection, List<String> endpoints, Duration limit) {
+        NodeAdmin nodes = connection.runtime().direct().admin().nodes();
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        endpoints.forEach(address -> nodes.status(address).thenRun(() -> answered.complete(null)));
+        ClientEnvironment.REAL.await(answered, limit);
     }
 
     /** The root actor. It ends the system when the client fails, because a restart would not repair the cause. */
