@@ -54,6 +54,7 @@
     <skipTests>false</skipTests>
     <!-- Whether bin/cds.sh is left out. It pays off only in the profile all, whose tests start many processes. -->
     <cds.skip>true</cds.skip>
+    <cds.options/>
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.1</pekko.version>

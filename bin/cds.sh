@@ -3,24 +3,28 @@
 # shellcheck disable=SC2012,SC2015,SC2086
 usage() {
     cat <<'END'
-usage: bin/cds.sh [--if-missing]
+usage: bin/cds.sh [--if-missing] [--no-aot]
 
 Runs three nodes and a client for a few seconds, and saves a class archive in lib/cds-…/, or in ~/.cache/balsa if lib is
 read-only. bin/node.sh and bin/client.sh then use the archive, as long as the JDK and the jars stay the same.
-The nodes also run under load for half a minute, to create an ahead-of-time cache.
+The nodes also run under load for half a minute, to create an ahead-of-time cache, unless you pass --no-aot.
 To stop using the archive, delete it, or set BALSA_ARCHIVE to an empty value.
 With --if-missing, the script does nothing if the archive exists or BALSA_ARCHIVE is set.
 Exit codes: 0 created, 2 usage or no Java, 6 no folder is writable, 70 a node or the client failed, 130 interrupted.
 A failed run leaves no incomplete file.
 END
 }
-case $#:${1:-} in
-    0: | 1:--if-missing) ;;
-    1:--help | 1:-h) usage; exit 0 ;;
-    *) usage >&2; exit 2 ;;
-esac
+always=true aot=true
+for option; do
+    case $option in
+        --if-missing) always=false ;;
+        --no-aot) aot=false ;;
+        --help | -h) usage; exit 0 ;;
+        *) usage >&2; exit 2 ;;
+    esac
+done
 set -eu
-[ $# = 0 ] || [ -z "${BALSA_ARCHIVE+set}" ] || exit 0
+$always || [ -z "${BALSA_ARCHIVE+set}" ] || exit 0
 
 home=$(readlink -f "$0")
 home=${home%/bin/*}
@@ -38,7 +42,7 @@ unset NODE_JAVA_OPTS CLIENT_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_O
 for variable in $(env | sed -n 's/^\(RAFT_[A-Z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
 archive_folders
 for place in "$beside" "$cache"; do
-    [ $# = 0 ] || [ ! -r "$place/client.jsa" ] || exit 0
+    $always || [ ! -r "$place/client.jsa" ] || exit 0
 done
 place=$beside
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] || place=$cache
@@ -148,6 +152,8 @@ ls -l "$place/node.jsa"
 # Removes archives of old versions. Keeps the newest three, because several versions of Java may be in use.
 cd "$(dirname "$place")"
 ls -dt cds-* | tail -n +4 | while IFS= read -r old; do rm -rf "./$old"; done
+
+$aot || exit 0
 
 # Java can also keep what its compiler has learnt. The node n0 records that, as a follower and as the leader.
 profile() {

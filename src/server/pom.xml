@@ -384,7 +384,7 @@
                   <skip>${cds.skip}</skip>
                   <async>true</async>
                   <executable>${distribution}/bin/cds.sh</executable>
-                  <commandlineArgs>--if-missing</commandlineArgs>
+                  <commandlineArgs>--if-missing ${cds.options}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -394,7 +394,7 @@
             <configuration>
               <skip>${cds.skip}</skip>
               <executable>${distribution}/bin/cds.sh</executable>
-              <commandlineArgs>--if-missing</commandlineArgs>
+              <commandlineArgs>--if-missing ${cds.options}</commandlineArgs>
             </configuration>
           </execution>
         </executions>

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.h2.tools.Server;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The manual's program copies events to H2, while it and the leaders are killed. The table has no key, so an event that
  * is written twice shows. The database is a server, which outlives the program as a real one does.
  */
+@Tag("platform")
 final class EventsToDatabaseIT {
     private static final int KILLS = 3;
     private static final int JOBS_OF_A_ROUND = 1000;

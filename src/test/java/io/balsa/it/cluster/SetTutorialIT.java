@@ -29,10 +29,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plays shards.md: one node, then three, then five, and the loss of the first, all under load. */
+@Tag("platform")
 final class SetTutorialIT {
     private final List<Integer> ports = Ports.free(5);
     private final List<Raft> nodes = new ArrayList<>();

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Carries out {@code conf/deploy/Dockerfile} in a folder that stands for the root of the container, because the machine
  * that runs the tests may have no container runtime.
  */
+@Tag("platform")
 final class ContainerImageIT {
     /** The folder that the build is given: the unpacked distribution. */
     private static final Path CONTEXT = Shell.HOME;

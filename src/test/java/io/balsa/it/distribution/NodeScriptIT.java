@@ -128,7 +128,12 @@ final class NodeScriptIT {
 
         Shell.Result refused = Shell.run(Map.of("NODE_JAVA_OPTS", "-XX:+UseZGC"), SCRIPT.toString(), "--version");
         assertThat(refused.text()).isEqualTo(used.text());
-        assertThat(refused.err().lines()).singleElement().asString().contains("cannot use", "node.aot");
+        boolean hasCache = Files.exists(
+                Path.of(Shell.archiveOf("node").get("BALSA_ARCHIVE")).resolveSibling("node.aot"));
+        assertThat(refused.err().lines())
+                .singleElement()
+                .asString()
+                .contains("cannot use", hasCache ? "node.aot" : "node.jsa");
 
         Path home = install(Files.createDirectory(folder.resolve("updated")));
         Files.createFile(Files.createDirectory(home.resolve("lib/cds-1-2")).resolve("node.jsa"));

@@ -7,11 +7,13 @@ import io.balsa.it.fixture.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The examples of balsa-pekko, as processes. */
+@Tag("platform")
 final class PekkoExamplesIT {
     @ParameterizedTest
     @CsvSource({
