@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.local.LocalCluster;
 import io.balsa.cli.local.NodeCommandLine;
 import io.balsa.cli.local.NodeProcess;
+import io.balsa.it.fixture.EmbeddingProgram;
 import io.balsa.it.fixture.HangingProgram;
 import io.balsa.it.fixture.JavaPrograms;
 import io.balsa.it.fixture.Ports;
@@ -21,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that embed {@code io.balsa.Raft}, each in a process of its own. */
 final class EmbeddedProcessIT {
-    private static final String PROGRAM = "io.balsa.bench.InsideNode";
-
     /** A node declines to lead until it has run for the shortest election timeout. */
     private static final Duration DECLINES_AFTER_START = ConfigFactory.load().getDuration("raft.election-timeout.min");
 
@@ -64,8 +63,8 @@ final class EmbeddedProcessIT {
         }
     }
 
-    private static NodeCommandLine program() throws ClassNotFoundException {
+    private static NodeCommandLine program() {
         String config = "-Dlogback.configurationFile=" + Shell.HOME.resolve("conf/logback.xml");
-        return new NodeCommandLine(JavaPrograms.command(Class.forName(PROGRAM), List.of(config)), "");
+        return new NodeCommandLine(JavaPrograms.command(EmbeddingProgram.class, List.of(config)), "");
     }
 }
