@@ -66,6 +66,7 @@
           <java>
             <includes>
               <include>*/java/**/*.java</include>
+              <include>peers/application/java/**/*.java</include>
               <include>spring/test/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>

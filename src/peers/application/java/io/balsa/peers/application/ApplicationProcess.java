@@ -1,9 +1,5 @@
 package io.balsa.peers.application;
 
-import java.util.UUID;
-import org.apache.pekko.projection.ProjectionBehavior;
-import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
-import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.bench.ClosedLoop;
@@ -14,6 +10,7 @@ import io.balsa.peers.run.Orders;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -27,9 +24,12 @@ import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.ReadJournal;
+import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
+import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
@@ -129,7 +129,10 @@ final class ApplicationProcess implements Orders.Taker {
     /** Reads so many events, and measures the time from each one to the next. */
     private String catchUp(int events, Source<?, ?> query) {
         Intervals times = new Intervals();
-        query.take(events).runForeach(event -> times.next(), system).toCompletableFuture().join();
+        query.take(events)
+                .runForeach(event -> times.next(), system)
+                .toCompletableFuture()
+                .join();
         return times.line(events);
     }
 

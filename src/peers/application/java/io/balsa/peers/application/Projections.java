@@ -1,11 +1,11 @@
 package io.balsa.peers.application;
 
-import java.util.function.BiConsumer;
 import io.balsa.persistence.projection.BalsaProjection;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.persistence.jdbc.db.SlickExtension;
@@ -63,11 +63,7 @@ final class Projections {
         BiConsumer<Session, EventEnvelope<Event>> counting =
                 (session, event) -> count(session, name + event.persistenceId());
         return JdbcProjection.exactlyOnce(
-                id,
-                events,
-                () -> open(system),
-                () -> JdbcHandler.fromFunction(counting),
-                system);
+                id, events, () -> open(system), () -> JdbcHandler.fromFunction(counting), system);
     }
 
     private static void createTables(ActorSystem<?> system) {
