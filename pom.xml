@@ -495,7 +495,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- For bin/compare.sh: the drivers of other systems. -->
+    <!-- For bin/bench.sh: the benchmarks, with the drivers of other systems. -->
     <profile>
       <id>peers</id>
       <modules>

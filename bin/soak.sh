@@ -163,7 +163,7 @@ long_run() {
 release() {
     step release src/test/release/try.sh
     step peers-lint mvn -B -ntp -Plint,peers -Dmaven.test.skip -pl src/peers/application -am compile
-    step peers bin/compare.sh library network --warmup 1 --turns 1 --seconds 1
+    step peers bin/bench.sh library network --warmup 1 --turns 1 --seconds 1
 }
 
 kubernetes() {

@@ -21,7 +21,6 @@
       <outputDirectory>bin</outputDirectory>
       <excludes>
         <exclude>bench.sh</exclude>
-        <exclude>compare.sh</exclude>
         <exclude>fuzz.sh</exclude>
         <exclude>release.sh</exclude>
         <exclude>schedules.sh</exclude>

@@ -12,8 +12,8 @@
   </parent>
   <artifactId>balsa-peers</artifactId>
 
-  <name>Balsa comparison</name>
-  <description>Drives Balsa and other systems for bin/compare.sh</description>
+  <name>Balsa benchmarks</name>
+  <description>Drives Balsa and other systems for bin/bench.sh</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -106,6 +106,15 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- The suites with a CPU limit share one class with the tests. -->
+          <compileSourceRoots>
+            <compileSourceRoot>${project.basedir}/java</compileSourceRoot>
+            <compileSourceRoot>${project.basedir}/../test/java</compileSourceRoot>
+          </compileSourceRoots>
+          <includes>
+            <include>io/balsa/peers/**/*.java</include>
+            <include>io/balsa/it/fixture/ProcessorLimit.java</include>
+          </includes>
           <excludes>
             <exclude>${left.out}</exclude>
           </excludes>

@@ -26,7 +26,8 @@ public final class BalsaLibrary implements Library {
         return raft.isLeader();
     }
 
-    private static final class NoState implements StateMachine {
+    /** A state machine that does nothing. */
+    public static final class NoState implements StateMachine {
         private static final byte[] NOTHING = {};
 
         @Override

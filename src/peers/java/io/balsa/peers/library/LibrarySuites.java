@@ -9,6 +9,7 @@ import io.balsa.peers.run.Turns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The suites {@code library} and {@code network}, on the same clusters. */
 public final class LibrarySuites {
@@ -29,23 +30,15 @@ public final class LibrarySuites {
     }
 
     public void run() throws Exception {
-        Delays delays = new Delays();
+        Optional<Delays> delays = plan.has(Suite.NETWORK) ? Optional.of(new Delays()) : Optional.empty();
         for (Subject subject : plan.subjects(Suite.LIBRARY, Suite.NETWORK)) {
             start(subject);
         }
         if (plan.has(Suite.LIBRARY)) {
             compare("library on loopback");
         }
-        if (plan.has(Suite.NETWORK)) {
-            delays.set(SYNC, ROUND_TRIP);
-            delays.begin();
-            compare("round trip of 1 ms, sync of 2 ms");
-            Turns.compareWarm("the same with one follower at 30 ms, 64 in flight", plan, clusters, cluster -> {
-                delays.set(SYNC, ROUND_TRIP);
-                delays.setRoundTripTo(cluster.follower(), FAR);
-                return cluster.load(64, plan.turn());
-            });
-            delays.end();
+        if (delays.isPresent()) {
+            network(delays.get());
         }
         for (LibraryCluster cluster : clusters) {
             cluster.remove();
@@ -53,6 +46,18 @@ public final class LibrarySuites {
         if (plan.has(Suite.COLD_LIBRARY)) {
             cold();
         }
+    }
+
+    private void network(Delays delays) throws Exception {
+        delays.set(SYNC, ROUND_TRIP);
+        delays.begin();
+        compare("round trip of 1 ms, sync of 2 ms");
+        Turns.compareWarm("the same with one follower at 30 ms, 64 in flight", plan, clusters, cluster -> {
+            delays.set(SYNC, ROUND_TRIP);
+            delays.setRoundTripTo(cluster.follower(), FAR);
+            return cluster.load(64, plan.turn());
+        });
+        delays.end();
     }
 
     private void cold() throws Exception {

@@ -11,11 +11,15 @@ import java.util.Deque;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** A process of the comparison. It may take orders on standard input, and answer in lines that begin with "= ". */
 public final class Child {
     /** Takes all files of the comparison. The script removes it. */
-    public static final Path FOLDER = Path.of(System.getProperty("compare.folder"));
+    public static final Path FOLDER = Path.of(System.getProperty("bench.folder"));
+
+    /** Whether the script has given this program a network and processes of its own. */
+    public static final boolean ISOLATED = Boolean.getBoolean("bench.isolated");
 
     /** How long any step may take, beyond the time of its load. */
     public static final Duration LIMIT = Duration.ofMinutes(2);
@@ -27,6 +31,7 @@ public final class Child {
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     private final Deque<String> lastLines = new ArrayDeque<>();
     private final Thread reader = new Thread(this::read, "output");
+    private Consumer<String> listener = _ -> {};
 
     public Child(String name, ProcessBuilder command) throws IOException {
         this.name = name;
@@ -50,11 +55,17 @@ public final class Child {
     }
 
     private synchronized void onLine(String line) {
+        listener.accept(line);
         if (line.startsWith("= ")) {
             answers.add(line.substring(2));
         } else if (lastLines.add(line) && lastLines.size() > LAST_LINES) {
             lastLines.removeFirst();
         }
+    }
+
+    /** Passes each further line of the output to the listener, in place of the previous listener. */
+    public synchronized void listen(Consumer<String> next) {
+        listener = next;
     }
 
     private synchronized String output() {
@@ -96,6 +107,10 @@ public final class Child {
 
     public IOException failure(String what) {
         return new IOException(name + " " + what + "; its last lines:\n" + output());
+    }
+
+    Process process() {
+        return process;
     }
 
     public ProcessHandle handle() {

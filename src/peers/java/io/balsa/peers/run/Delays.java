@@ -8,16 +8,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 
 /** Slows the syncs and the packets of running nodes, by the programs in {@code src/peers/c}. */
 public final class Delays {
     private static final Path FILE = Child.FOLDER.resolve("delays");
+    private static final Path NETWORK = Child.FOLDER.resolve("slow-network");
+    private static final Path SYNC = Child.FOLDER.resolve("slow-sync.so");
     private static final int HOSTS = 256;
 
     /** The {@code struct delays} of {@code delays.h}. */
     private final IntBuffer micros;
 
-    public Delays() throws IOException {
+    /** Needs a C compiler. Only the nodes that start afterwards obey the delays. */
+    public Delays() throws IOException, InterruptedException {
+        compile("slow-network.c", "-o", NETWORK.toString());
+        compile("slow-sync.c", "-shared", "-fPIC", "-o", SYNC.toString());
         try (FileChannel file =
                 FileChannel.open(Files.createFile(FILE), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             micros = file.map(FileChannel.MapMode.READ_WRITE, 0, (1L + HOSTS) * Integer.BYTES)
@@ -26,21 +32,25 @@ public final class Delays {
         }
     }
 
-    /** Makes the process of this command obey the delays. */
+    private static void compile(String source, String... options) throws IOException, InterruptedException {
+        Path file = Path.of(System.getProperty("bench.home"), "src/peers/c", source);
+        ProcessBuilder command = new ProcessBuilder("cc", "-O2", "-Wall", file.toString());
+        command.command().addAll(List.of(options));
+        new Child("cc", command).awaitSuccess();
+    }
+
+    /** Makes the process of this command obey the delays, if a suite has any. */
     public static ProcessBuilder applyTo(ProcessBuilder command) {
-        command.environment().put("DELAYS", FILE.toString());
-        command.environment()
-                .put("LD_PRELOAD", Child.FOLDER.resolve("slow-sync.so").toString());
+        if (Files.exists(FILE)) {
+            command.environment().put("DELAYS", FILE.toString());
+            command.environment().put("LD_PRELOAD", SYNC.toString());
+        }
         return command;
     }
 
     /** Routes each packet through the device that delays it, also on connections that are open. */
     public void begin() throws IOException, InterruptedException {
-        new Child(
-                        "slow-network",
-                        applyTo(new ProcessBuilder(
-                                Child.FOLDER.resolve("slow-network").toString())))
-                .answer(Duration.ZERO);
+        new Child("slow-network", applyTo(new ProcessBuilder(NETWORK.toString()))).answer(Duration.ZERO);
         Child.run("""
                 cd /proc/sys/net/ipv4/conf
                 echo 1 | tee all/route_localnet all/accept_local

@@ -1,8 +1,11 @@
 package io.balsa.peers.run;
 
 import io.balsa.cli.bench.LoadResult;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,6 +32,25 @@ public final class Figures {
                 .with("processor us", processorTime.toNanos() / 1e3 / words[0]);
     }
 
+    public static Figures ofLoad(LoadResult result, Duration processorTime) {
+        return ofLoad(line(result), processorTime);
+    }
+
+    /** Returns the median of a column over several turns. */
+    public static double median(String column, List<Figures> turns) {
+        return middle(
+                turns.stream().mapToDouble(turn -> turn.of(column)).sorted().toArray());
+    }
+
+    static double middle(double[] sorted) {
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+
+    /** Writes a figure with three significant digits. */
+    public static String text(double value) {
+        return Double.isFinite(value) ? new BigDecimal(value, new MathContext(3)).toPlainString() : "-";
+    }
+
     public Figures with(String column, double value) {
         values.put(column, value);
         return this;
@@ -38,7 +60,7 @@ public final class Figures {
         return values.keySet();
     }
 
-    double of(String column) {
+    public double of(String column) {
         return values.get(column);
     }
 

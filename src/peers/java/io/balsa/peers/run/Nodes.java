@@ -1,6 +1,9 @@
 package io.balsa.peers.run;
 
+import io.balsa.it.fixture.ProcessorLimit;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,12 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The servers of a {@link Subject}. */
 public abstract class Nodes {
-    /** All ports are free, because the comparison has a network namespace of its own. */
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000);
+    /** Without a network namespace, two runs on one host begin at different ports. */
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 100) * 200);
+
+    private static final int PORTS = 10;
 
     private final Subject subject;
     private final Place first;
@@ -24,9 +31,23 @@ public abstract class Nodes {
     }
 
     protected Nodes(Subject subject, int size) {
-        int port = NEXT_PORT.getAndAdd(10);
+        int port = IntStream.generate(() -> NEXT_PORT.getAndAdd(PORTS))
+                .limit(100)
+                .filter(begin ->
+                        Child.ISOLATED || IntStream.range(begin, begin + PORTS).allMatch(Nodes::isFree))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("127.0.0.11 has no free ports"));
         this.subject = subject;
         this.first = new Place(1, size, port, Child.FOLDER.resolve("cluster-" + port));
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress("127.0.0.11", port));
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     protected abstract ProcessBuilder command(Place place) throws IOException;
@@ -35,6 +56,10 @@ public abstract class Nodes {
 
     public final Subject subject() {
         return subject;
+    }
+
+    public final List<Place> places() {
+        return first.all();
     }
 
     public final void start() throws IOException {
@@ -83,6 +108,13 @@ public abstract class Nodes {
         return Turns.processorTime(running.values().stream()
                 .map(Child::handle)
                 .flatMap(server -> Stream.concat(Stream.of(server), server.children())));
+    }
+
+    /** Gives each server a limit of CPU time until the limit is closed. That needs root, but 0 sets no limit. */
+    public final void limit(ProcessorLimit limit, int millicores) throws IOException {
+        for (Child child : millicores > 0 ? running.values() : List.<Child>of()) {
+            limit.limit(child.process(), millicores);
+        }
     }
 
     /** Sends a signal to the servers, such as STOP or CONT. */

@@ -1,6 +1,8 @@
 package io.balsa.peers.run;
 
 import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -77,6 +79,13 @@ public record Place(int number, int size, int port, Path clusterFolder) {
     public String hocon() {
         return clientHocon() + "raft { node-id = " + id() + ", data-dir = "
                 + ConfigUtil.quoteString(folder().toString()) + " }\n";
+    }
+
+    /** Writes the file of a node that also serves HTTP, and returns its name. */
+    public String writeConf(String settings) throws IOException {
+        String http = "raft.http { host = \"" + host() + "\", port = " + clientPort() + " }\n";
+        return Files.writeString(clusterFolder.resolve(id() + ".conf"), hocon() + http + settings)
+                .toString();
     }
 
     /** The settings of an actor client of this cluster. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,7 +27,12 @@ public final class Plan {
                 "Any of ${COMPLETION-CANDIDATES}; default: library.",
                 "cold_library and cold_http measure seconds 10 to 30 after a start.",
                 "data compares reads, scans and large values.",
-                "persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL."
+                "persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL.",
+                "first_commit measures the CPU time of three new nodes until their first commit.",
+                "syncs counts the syncs of a write to an idle cluster.",
+                "overload offers ten times the peak rate, and shards compares nine nodes with three. Both need root.",
+                "interfaces times each feature through each interface.",
+                "The suites from first_commit on have their own --turns, --seconds and --warmup, which they print."
             })
     private List<Suite> suites = List.of(Suite.LIBRARY);
 
@@ -44,17 +50,17 @@ public final class Plan {
     private Map<String, String> variants = Map.of();
 
     @Option(names = "--turns", paramLabel = "N", description = "Turns of each system for each load; default: 4.")
-    private int turns = 4;
+    private Optional<Integer> turns = Optional.empty();
 
     @Option(names = "--seconds", paramLabel = "S", description = "The length of a turn; default: 3.")
-    private int seconds = 3;
+    private Optional<Double> seconds = Optional.empty();
 
     @Option(
             names = "--warmup",
             paramLabel = "S",
             description =
                     "Load before the turns, and the most that each load adds until compilers are idle; default: 60.")
-    private int warmup = 60;
+    private Optional<Integer> warmup = Optional.empty();
 
     @Option(
             names = "--gigabytes",
@@ -62,33 +68,66 @@ public final class Plan {
             description = "Makes persistence fill one node instead, and compare it with an empty node.")
     private Optional<Integer> gigabytes = Optional.empty();
 
+    @Option(
+            names = "--millicores",
+            paramLabel = "M",
+            description =
+                    "The CPU limit of each node after its warm-up, or 0; default: 150 in shards, 250 in overload.")
+    private Optional<Integer> millicores = Optional.empty();
+
     public void check() {
-        if (gigabytes.isPresent() && (gigabytes.get() < 1 || !has(Suite.PERSISTENCE) || !variants.isEmpty())) {
-            throw new ParameterException(
-                    spec.commandLine(), "--gigabytes must be 1 or more, with the suite persistence and no --variant");
-        }
-        if (turns < 1 || seconds < 1 || warmup < 1) {
-            throw new ParameterException(spec.commandLine(), "--turns, --seconds and --warmup must be 1 or more");
-        }
+        require(
+                gigabytes.isEmpty() || (gigabytes.get() >= 1 && has(Suite.PERSISTENCE) && variants.isEmpty()),
+                "--gigabytes must be 1 or more, with the suite persistence and no --variant");
+        require(turns() >= 1 && warmup().isPositive(), "--turns and --warmup must be 1 or more");
+        require(
+                turn().toMillis() >= (suites.equals(List.of(Suite.INTERFACES)) ? 1 : 1000),
+                "--seconds must be 1 or more, or for interfaces alone 0.001 or more");
+        require(millicores(0) == 0 || millicores(0) >= 10, "--millicores must be 0, or 10 or more");
+        require(
+                variants.isEmpty() || !(has(Suite.SHARDS) || has(Suite.SHARD_IDLE)),
+                "shards and shard_idle take no --variant; use shard_load");
         variants.forEach(this::checkVariant);
+        spec.commandLine().getParseResult().matchedOptions().forEach(option -> checkUsed(option.longestName()));
         List<String> known = systemsOf(suites).toList();
-        if (!known.containsAll(systems)) {
-            throw new ParameterException(spec.commandLine(), "for " + suites + ", choose --systems from " + known);
+        require(known.containsAll(systems), "for " + suites + ", choose --systems from " + known);
+        boolean isAlone = subjects(Suite.values()).stream()
+                .allMatch(subject -> subject.system().equals(Subject.BALSA));
+        require(
+                Child.ISOLATED || (isAlone && !has(Suite.NETWORK)),
+                "other systems and delays need a network namespace: install util-linux and iproute2, run this as root,"
+                        + " or choose --systems balsa");
+    }
+
+    /** Refuses the arguments with this advice, unless the condition holds. */
+    public void require(boolean condition, String advice) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), advice);
         }
     }
 
     private void checkVariant(String name, String changes) {
         for (String word : Subject.variant(name, changes).options()) {
-            if (word.matches("[^-@=][^=]*/[^=]*")) {
-                throw new ParameterException(
-                        spec.commandLine(), word + " is no option of Java: name a folder with bin/java or bin/node.sh");
-            }
+            require(
+                    !word.matches("[^-@=][^=]*/[^=]*"),
+                    word + " is no option of Java: name a folder with bin/java or bin/node.sh");
         }
     }
 
+    private void checkUsed(String option) {
+        List<Suite> owners =
+                Stream.of(Suite.values()).filter(suite -> suite.owns(option)).toList();
+        require(owners.isEmpty() || owners.stream().anyMatch(this::has), option + " is only for " + owners);
+    }
+
     public String describe() {
-        return "medians of " + turns + " turns of " + seconds + " s, with --warmup " + warmup + "\nin brackets,"
-                + " balsa's figure divided by that of the row: the median of the turns, then their range";
+        String timings = suites.stream()
+                .map(suite -> suite + ": " + timing(suite) + "\n")
+                .collect(Collectors.joining());
+        return suites.equals(List.of(Suite.INTERFACES))
+                ? timings.strip()
+                : timings + "in brackets, the first row's figure divided by that of the row: the median of the turns,"
+                        + " then their range";
     }
 
     public boolean has(Suite suite) {
@@ -115,15 +154,31 @@ public final class Plan {
         return gigabytes;
     }
 
+    public int millicores(int byDefault) {
+        return millicores.orElse(byDefault);
+    }
+
+    /** Returns the timing that was asked for, or else that of the suite. */
+    public Timing timing(Suite suite) {
+        return or(suite.defaults());
+    }
+
+    private Timing or(Timing defaults) {
+        return new Timing(
+                turns.orElse(defaults.turns()),
+                seconds.map(Timing::seconds).orElse(defaults.turn()),
+                warmup.map(Duration::ofSeconds).orElse(defaults.warmup()));
+    }
+
     public int turns() {
-        return turns;
+        return or(Timing.USUAL).turns();
     }
 
     public Duration turn() {
-        return Duration.ofSeconds(seconds);
+        return or(Timing.USUAL).turn();
     }
 
     public Duration warmup() {
-        return Duration.ofSeconds(warmup);
+        return or(Timing.USUAL).warmup();
     }
 }

@@ -1,10 +1,7 @@
 package io.balsa.peers.run;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +13,9 @@ import java.util.stream.Stream;
 
 /** Measures clusters one after the other, several times, and prints a table. */
 public final class Turns {
+    /** The column of {@link #idle}. */
+    public static final String IDLE = "% of a core";
+
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final int MOST_LOOKS = 15;
 
@@ -48,20 +48,43 @@ public final class Turns {
         return turn.take(cluster).with(COMPILERS, before.percentSince());
     }
 
-    /** Every other round goes backwards, so that a machine that slows down favors no system. */
+    /** Prints a table with a row for each cluster. */
     public static <T extends Nodes> void compare(String title, int rounds, List<T> clusters, Turn<T> turn)
             throws Exception {
         System.out.println("\n" + title);
-        Map<Nodes, List<Figures>> results = new LinkedHashMap<>();
-        List<T> order = new ArrayList<>(clusters);
+        print(take(rounds, clusters, cluster -> {
+            awaitCalm();
+            return turn.take(cluster);
+        }));
+    }
+
+    /** Every other round goes backwards, so that a host that slows down favors no candidate. */
+    public static <T> Map<T, List<Figures>> take(int rounds, List<T> candidates, Turn<T> turn) throws Exception {
+        Map<T, List<Figures>> results = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
-            for (T cluster : order) {
-                awaitCalm();
-                results.computeIfAbsent(cluster, key -> new ArrayList<>()).add(turn.take(cluster));
+            for (T candidate : round % 2 == 0 ? candidates : candidates.reversed()) {
+                results.computeIfAbsent(candidate, _ -> new ArrayList<>()).add(turn.take(candidate));
             }
-            Collections.reverse(order);
         }
-        print(results);
+        return results;
+    }
+
+    /** Idle clusters do not disturb each other, so they take their turns at the same time. */
+    public static <T extends Nodes> Map<T, List<Figures>> idle(int rounds, List<T> clusters, Duration time)
+            throws InterruptedException {
+        Map<T, List<Figures>> results = new LinkedHashMap<>();
+        for (int round = 0; round < rounds; round++) {
+            List<Duration> before = clusters.stream().map(Nodes::processorTime).toList();
+            Thread.sleep(time);
+            for (int i = 0; i < clusters.size(); i++) {
+                T cluster = clusters.get(i);
+                double used = cluster.processorTime().minus(before.get(i)).toMillis();
+                results.computeIfAbsent(cluster, _ -> new ArrayList<>())
+                        .add(new Figures()
+                                .with(IDLE, 100 * used / cluster.places().size() / time.toMillis()));
+            }
+        }
+        return results;
     }
 
     /** Lets the cluster before finish compiling or compacting, which would take time from this turn. */
@@ -85,7 +108,7 @@ public final class Turns {
     }
 
     /** Prints a row for each cluster. The first is Balsa's. */
-    public static void print(Map<Nodes, List<Figures>> results) {
+    public static void print(Map<? extends Nodes, List<Figures>> results) {
         List<Figures> balsa = results.values().iterator().next();
         Set<String> columns = balsa.get(0).columns();
         printRow("", columns.stream());
@@ -93,8 +116,8 @@ public final class Turns {
             printRow(
                     cluster.subject().name(),
                     columns.stream()
-                            .map(column ->
-                                    median(column, turns) + (turns.equals(balsa) ? "" : ratios(column, balsa, turns))));
+                            .map(column -> Figures.text(Figures.median(column, turns))
+                                    + (turns.equals(balsa) ? "" : ratios(column, balsa, turns))));
             long failures = turns.stream().mapToLong(Figures::failures).sum();
             if (failures > 0) {
                 printRow("", Stream.of(failures + " of its operations have FAILED"));
@@ -108,12 +131,6 @@ public final class Turns {
         System.out.println(String.format(Locale.ROOT, "  %-13s%s", name, rest).stripTrailing());
     }
 
-    private static String median(String column, List<Figures> turns) {
-        double median = middle(
-                turns.stream().mapToDouble(turn -> turn.of(column)).sorted().toArray());
-        return Double.isFinite(median) ? new BigDecimal(median, new MathContext(3)).toPlainString() : "-";
-    }
-
     private static String ratios(String column, List<Figures> balsa, List<Figures> other) {
         double[] ratios = IntStream.range(0, balsa.size())
                 .mapToDouble(
@@ -123,10 +140,7 @@ public final class Turns {
         if (!Double.isFinite(ratios[ratios.length - 1])) {
             return "";
         }
-        return String.format(Locale.ROOT, " (%.2f, %.2f-%.2f)", middle(ratios), ratios[0], ratios[ratios.length - 1]);
-    }
-
-    private static double middle(double[] sorted) {
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return String.format(
+                Locale.ROOT, " (%.2f, %.2f-%.2f)", Figures.middle(ratios), ratios[0], ratios[ratios.length - 1]);
     }
 }

@@ -7,10 +7,7 @@ import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Subject;
 import io.balsa.peers.run.Turns;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The process of {@code src/peers/application}, as a client of one cluster. */
@@ -28,18 +25,7 @@ final class Application {
                 servers instanceof PostgresServers ? "primary = \"" + leader.address() + "\"" : leader.clientHocon();
         this.servers = servers;
         this.process = new Child(
-                "the application on " + subject.name(),
-                subject.java(classPath(subject), MAIN, subject.system(), settings));
-    }
-
-    /** Leaves out the distribution's Pekko, because the application has another version. */
-    private static String classPath(Subject subject) throws IOException {
-        try (Stream<Path> jars = Files.list(subject.distribution().resolve("lib"))) {
-            return jars.filter(jar -> jar.getFileName().toString().matches("(?!pekko-).*\\.jar"))
-                    .map(jar -> jar + ":")
-                    .sorted()
-                    .collect(Collectors.joining("", "", System.getProperty("compare.application")));
-        }
+                "the application on " + subject.name(), subject.application(MAIN, subject.system(), settings));
     }
 
     /** Gives an order that lasts for a time. The CPU time is that of the servers and the application. */

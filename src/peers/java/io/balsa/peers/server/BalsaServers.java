@@ -6,8 +6,6 @@ import io.balsa.peers.run.Child;
 import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Subject;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -26,24 +24,7 @@ final class BalsaServers extends HttpServers {
 
     @Override
     protected ProcessBuilder command(Place place) throws IOException {
-        String http = "raft.http { host = \"" + place.host() + "\", port = " + place.clientPort() + " }\n";
-        Path conf =
-                Files.writeString(place.clusterFolder().resolve(place.id() + ".conf"), place.hocon() + http + settings);
-        return script("bin/node.sh", conf.toString());
-    }
-
-    /** Makes the class archive, as an operator does once. */
-    void prepare() throws IOException, InterruptedException {
-        new Child("bin/cds.sh", script("bin/cds.sh", "--if-missing")).awaitSuccess();
-    }
-
-    private ProcessBuilder script(String name, String argument) {
-        ProcessBuilder command =
-                new ProcessBuilder(subject().distribution().resolve(name).toString(), argument);
-        command.environment().put("JAVA_HOME", subject().jdk().toString());
-        command.environment()
-                .put("NODE_JAVA_OPTS", "-Xmx2g " + String.join(" ", subject().options()));
-        return command;
+        return subject().script("bin/node.sh", place.writeConf(settings));
     }
 
     @Override

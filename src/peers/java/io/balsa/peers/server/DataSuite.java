@@ -53,7 +53,7 @@ public final class DataSuite {
             System.err.println("starting " + subject.name());
             HttpServers cluster = (HttpServers) Servers.of(subject);
             if (cluster instanceof BalsaServers balsa) {
-                balsa.prepare();
+                balsa.subject().prepare();
             }
             cluster.start();
             clusters.add(cluster);

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** One event-sourced application on Balsa's journal, and on Pekko's JDBC plug-in with PostgreSQL. */
 public final class PersistenceSuite {
-    static final String JOURNAL = "raft.machines.journal = io.balsa.persistence.machine.JournalMachine\n";
+    public static final String JOURNAL = "raft.machines.journal = io.balsa.persistence.machine.JournalMachine\n";
 
     /** Ten entities get 10,000 events each, ten at a time. */
     private static final String FILL = "fill 10 10000 10 old";

@@ -2,7 +2,6 @@ package io.balsa.peers.server;
 
 import io.balsa.peers.run.Cold;
 import io.balsa.peers.run.Figures;
-import io.balsa.peers.run.Nodes;
 import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Plan;
 import io.balsa.peers.run.Subject;
@@ -11,7 +10,6 @@ import io.balsa.peers.run.Turns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +67,7 @@ public final class ServerSuites {
     private void cold() throws Exception {
         for (Subject subject : plan.subjects(Suite.COLD_HTTP)) {
             if (Servers.of(subject) instanceof BalsaServers balsa) {
-                balsa.prepare();
+                balsa.subject().prepare();
             }
         }
         for (int connections : List.of(1, 64)) {
@@ -154,23 +152,10 @@ public final class ServerSuites {
         }
     }
 
-    /** Idle clusters do not disturb each other, so they take their turns at the same time. */
     private void idle() throws InterruptedException {
         System.out.println("\nan idle node");
         Thread.sleep(RECOVERY.toMillis());
-        Map<Nodes, List<Figures>> results = new LinkedHashMap<>();
-        long millis = 2 * plan.turn().toMillis();
-        for (int turn = 0; turn < plan.turns(); turn++) {
-            List<Duration> before = clusters.stream().map(Nodes::processorTime).toList();
-            Thread.sleep(millis);
-            for (int i = 0; i < clusters.size(); i++) {
-                double used =
-                        clusters.get(i).processorTime().minus(before.get(i)).toMillis() / 3.0;
-                results.computeIfAbsent(clusters.get(i), key -> new ArrayList<>())
-                        .add(new Figures().with("% of a core", 100 * used / millis));
-            }
-        }
-        Turns.print(results);
+        Turns.print(Turns.idle(plan.turns(), clusters, plan.turn().multipliedBy(2)));
     }
 
     /** The other systems take their turns while the restarted node of this one settles. */

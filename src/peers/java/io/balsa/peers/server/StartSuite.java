@@ -17,12 +17,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** How fast new nodes of {@code bin/node.sh} are. Each turn starts a cluster, and compares it with a warm one. */
+/**
+ * How fast new nodes of {@code bin/node.sh} are. Each turn starts a cluster. The suite {@code first_commit} measures
+ * what that costs, and {@code start} compares the cluster with a warm one.
+ */
 public final class StartSuite {
     private static final int IN_FLIGHT = 64;
     private static final Duration BEFORE = Duration.ofSeconds(15);
     private static final Duration MEASURED = Duration.ofSeconds(5);
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
+    private static final Duration RETRY = Duration.ofMillis(50);
     private static final byte[] PUT = new KvCommand.Put(new byte[] {'k'}, new byte[Plan.SIZE]).encode();
 
     private final Plan plan;
@@ -32,11 +36,20 @@ public final class StartSuite {
     }
 
     public void run() throws Exception {
+        if (plan.has(Suite.FIRST_COMMIT)) {
+            Turns.compare(
+                    "three new nodes until their first commit, with any class archive that they find",
+                    plan.timing(Suite.FIRST_COMMIT).turns(),
+                    plan.subjects(Suite.FIRST_COMMIT).stream()
+                            .map(BalsaServers::new)
+                            .toList(),
+                    StartSuite::firstCommit);
+        }
         List<BalsaServers> warm = new ArrayList<>();
         for (Subject subject : plan.subjects(Suite.START)) {
             System.err.println("warming up " + subject.name());
             BalsaServers cluster = new BalsaServers(subject);
-            cluster.prepare();
+            subject.prepare();
             cluster.start();
             try (Connection connection = Connection.open(HttpServers.url(cluster.leader()))) {
                 load(connection, 2, plan.warmup().dividedBy(2)); // small batches warm a JVM sooner
@@ -48,6 +61,25 @@ public final class StartSuite {
         if (!warm.isEmpty()) {
             Turns.compare("after a start, " + IN_FLIGHT + " writes in flight", plan.turns(), warm, this::turn);
         }
+    }
+
+    /** Sends one write at a time, because the nodes would count the work for further requests. */
+    private static Figures firstCommit(BalsaServers cluster) throws Exception {
+        Place first = cluster.places().getFirst();
+        long began = System.nanoTime();
+        cluster.start();
+        while (HttpServers.send(first, cluster.put("first")).join().isEmpty()) {
+            cluster.at(first).requireAlive();
+            if (System.nanoTime() - began > Child.LIMIT.toNanos()) {
+                throw cluster.at(first).failure("commits nothing");
+            }
+            Thread.sleep(RETRY);
+        }
+        Figures figures = new Figures()
+                .with("processor s", cluster.processorTime().toMillis() / 1e3)
+                .with("s", (System.nanoTime() - began) / 1e9);
+        cluster.remove();
+        return figures;
     }
 
     private Figures turn(BalsaServers warm) throws Exception {
