@@ -164,6 +164,7 @@ release() {
     step release src/test/release/try.sh
     step peers-lint mvn -B -ntp -Plint,peers -Dmaven.test.skip -pl src/peers/application -am compile
     step peers bin/bench.sh library network --warmup 1 --turns 1 --seconds 1
+    step interfaces bin/bench.sh interfaces --warmup 1 --turns 1 --seconds 0.01
 }
 
 kubernetes() {

@@ -12,8 +12,8 @@
   </parent>
   <artifactId>balsa-peers-application</artifactId>
 
-  <name>Balsa comparison of journals</name>
-  <description>The event-sourced application of bin/compare.sh persistence</description>
+  <name>Balsa benchmark applications</name>
+  <description>The clients of bin/bench.sh persistence and interfaces</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -116,6 +116,40 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <version>42.7.13</version>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-pekko</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Spring's BOM is not imported, because it would change the libraries of the JDBC plug-in. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot-4.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>7.2.1</version>
     </dependency>
   </dependencies>
 

@@ -1,5 +1,6 @@
 package io.balsa.peers;
 
+import io.balsa.peers.interfaces.InterfaceSuite;
 import io.balsa.peers.library.LibrarySuites;
 import io.balsa.peers.run.Child;
 import io.balsa.peers.run.Plan;
@@ -43,6 +44,9 @@ public final class Bench implements Callable<Integer> {
     @Mixin
     private final OverloadSuite overload = new OverloadSuite(plan);
 
+    @Mixin
+    private final InterfaceSuite interfaces = new InterfaceSuite(plan);
+
     public static void main(String... args) {
         CommandLine line = new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true);
         Runtime.getRuntime().addShutdownHook(new Thread(Bench::killChildren));
@@ -79,6 +83,7 @@ public final class Bench implements Callable<Integer> {
     public Integer call() throws Exception {
         plan.check();
         shards.check();
+        interfaces.check();
         if (Child.ISOLATED) {
             Child.run("ip link set lo up");
         }
@@ -96,6 +101,7 @@ public final class Bench implements Callable<Integer> {
         new SyncSuite(plan).run();
         overload.run();
         shards.run();
+        interfaces.run();
         return 0;
     }
 

@@ -13,18 +13,18 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /** Counts its events, and tags each with its type. A failure of the journal ends the process. */
-final class Entity extends EventSourcedBehavior<Entity.Command, Event, Long> {
+public final class Entity extends EventSourcedBehavior<Entity.Command, Event, Long> {
     private final Set<String> tags;
     private boolean isToldToStop;
 
-    sealed interface Command {}
+    public sealed interface Command {}
 
     /** Persists so many events atomically, and answers with the count of all. */
-    record Write(int events, CompletableFuture<Long> count) implements Command {}
+    public record Write(int events, CompletableFuture<Long> count) implements Command {}
 
     record Stop(CompletableFuture<Long> count) implements Command {}
 
-    Entity(String type, int number) {
+    public Entity(String type, int number) {
         super(id(type, number));
         this.tags = Set.of(type);
     }
@@ -42,9 +42,13 @@ final class Entity extends EventSourcedBehavior<Entity.Command, Event, Long> {
     public CommandHandler<Command, Event, Long> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
-                .onCommand(Write.class, write -> Effect().persist(
-                                Stream.generate(Event::create).limit(write.events()).toList())
-                        .thenRun((Long count) -> write.count().complete(count)))
+                .onCommand(
+                        Write.class,
+                        write -> Effect()
+                                .persist(Stream.generate(Event::create)
+                                        .limit(write.events())
+                                        .toList())
+                                .thenRun((Long count) -> write.count().complete(count)))
                 .onCommand(Stop.class, stop -> {
                     isToldToStop = true;
                     return Effect().stop().thenRun((Long count) -> stop.count().complete(count));
