@@ -59,6 +59,10 @@ final class Borrower {
         this.limits = limits;
     }
 
+    boolean isReplaceable() {
+        return own.mayGrow();
+    }
+
     boolean belongsTo(SharingPool pool) {
         return own.equals(pool);
     }
@@ -133,7 +137,7 @@ final class Borrower {
         if (now - waitingSince >= limits.turnNanos()) {
             giveAllBack();
         }
-        if (running && !replaced && own.mayGrow() && now - runningSince >= limits.checkNanos()) {
+        if (running && !replaced && isReplaceable() && now - runningSince >= limits.checkNanos()) {
             replaced = true;
             own.grow();
         }

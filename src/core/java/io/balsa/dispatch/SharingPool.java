@@ -34,7 +34,12 @@ class SharingPool extends ThreadPoolExecutor {
     }
 
     private boolean lendsTo(Borrower borrower) {
-        return borrower.mayBorrow() && (sharing == Sharing.LENDS || borrower.sendsBriefWork());
+        return borrower.mayBorrow() && (sharing == Sharing.LENDS || takesBriefWork(borrower));
+    }
+
+    /** Brief work can turn out long, and then it must not keep the thread of another applier. */
+    private boolean takesBriefWork(Borrower borrower) {
+        return borrower.sendsBriefWork() && (borrower.isReplaceable() || borrower.belongsTo(this));
     }
 
     /** Implements {@link SharingExecutor#sendBriefWork}. */

@@ -69,6 +69,17 @@ final class SharingPoolTest {
     }
 
     @Test
+    void anApplierNeverBorrowsAnother() {
+        SharingPool other = pool("other", Sharing.RUNS_USER_CODE, UNLIMITED);
+        pool("applier", Sharing.RUNS_USER_CODE, UNLIMITED).execute(() -> {
+            SharingExecutor.userCodeHasEnded();
+            SharingExecutor.sendBriefWork(() -> other.execute(this::note));
+        });
+
+        assertThat(ranOn).succeedsWithin(LONG).isEqualTo("other");
+    }
+
+    @Test
     void shardsThatHangHoldUpNoOtherShard() {
         SharingPool servers = new GrowingPool(2, Sharing.LENDS, Thread::new, Borrower.Limits.USUAL);
         SharingPool journals = new GrowingPool(1, Sharing.KEEPS_TASKS, Thread::new, Borrower.Limits.USUAL);
