@@ -30,8 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *       through NAT or a load balancer. This needs only {@code balsa-client}, and happens at the first request.
  *   <li>With addresses such as {@code host:7051}, it is an actor, and needs {@code balsa-core}. Nodes connect back to
  *       send their answers. They use the address of this host on the route to them, or
- *       {@code pekko.remote.artery.canonical.hostname}, and a free port. Opening it waits for the first answer, at most
- *       as long again as its start has taken.
+ *       {@code pekko.remote.artery.canonical.hostname}, and a free port. Opening it without a {@link Target} waits
+ *       for the first answer, at most as long again as its start has taken.
  * </ul>
  *
  * <p>A program may have both jars, in the same version.

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.delivery.Outcome;
 import io.balsa.client.dialer.ActorEndpoint;
+import io.balsa.client.link.Endpoint;
 import io.balsa.client.link.Endpoints;
 import io.balsa.model.Entries;
 import io.balsa.protocol.Client;
@@ -19,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -99,6 +101,7 @@ final class ClientSubscriptions {
         private boolean needsServer;
         private boolean lost;
         private int refusals;
+        private int fullServers;
         private String problem = "";
 
         State(ActorRef<Deliver> subscriber, Subscriber wish, long deadline) {
@@ -306,7 +309,7 @@ final class ClientSubscriptions {
     }
 
     private void subscribe(State state, List<ActorEndpoint> answering) {
-        int place = state.server.map(last -> answering.indexOf(last) + 1).orElseGet(() -> turn++);
+        int place = state.server.map(last -> answering.indexOf(last) + 1).orElseGet(() -> firstPlace(answering));
         ActorEndpoint endpoint = answering.get(Math.floorMod(place, answering.size()));
         state.server.filter(last -> !last.equals(endpoint)).ifPresent(last -> unsubscribe(last, state));
         state.needsServer = false;
@@ -314,6 +317,20 @@ final class ClientSubscriptions {
         state.request = --requests;
         endpoint.send(
                 new ClientRequest.Subscribe(adminRequests.target(), requests, client, state.next, state.subscriber), 0);
+    }
+
+    /**
+     * Prefers a server in this process, and then the leader: a follower learns that the last entry is committed only
+     * with the next heartbeat.
+     */
+    private int firstPlace(List<ActorEndpoint> answering) {
+        Optional<String> leader = endpoints.leader(adminRequests.nanos()).map(Endpoint::address);
+        return Stream.concat(
+                        answering.stream().filter(ActorEndpoint::isLocal),
+                        answering.stream().filter(server -> leader.equals(Optional.of(server.address()))))
+                .findFirst()
+                .map(answering::indexOf)
+                .orElseGet(() -> turn++);
     }
 
     private void unsubscribe(ActorEndpoint server, State state) {
@@ -352,6 +369,8 @@ final class ClientSubscriptions {
         } else if (reason == Reason.NOT_LEADER) { // only a node without the shard says that to a subscriber
             state.server.ifPresent(server -> server.setAbsent(true));
             state.needsServer = true;
+        } else if (reason == Reason.BUSY && !state.begun) {
+            state.needsServer = ++state.fullServers % endpoints.all().size() != 0;
         } else if (reason == Reason.OUT_OF_RANGE) {
             int servers = endpoints.all().size();
             state.needsServer = ++state.refusals % servers != 0;

@@ -88,13 +88,13 @@ final class GrowingClusterTest {
 
     @Test
     void aSubscriberOfAFollowerLearnsOfNodesAfterTheLeaderHasGone() {
+        client.tell(new RaftClient.LearnMembers());
+        var _ = main.subscribe(1).next(LIMIT);
+        ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
         members = List.of(FIRST, SECOND);
         leader = SECOND;
         follower = FIRST;
-        client.tell(new RaftClient.LearnMembers());
         assertServed(main);
-        var _ = main.subscribe(1).next(LIMIT);
-        ClientRequest.Subscribe first = subscribed.receiveMessage(LIMIT);
         deliver(first, 15);
 
         members = List.of(FIRST, THIRD);

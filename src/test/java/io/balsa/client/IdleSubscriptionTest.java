@@ -10,6 +10,7 @@ import io.balsa.protocol.Subscription.Deliver;
 import io.balsa.protocol.Subscription.Processed;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.link.Link;
+import io.balsa.protocol.reply.ClientReply;
 import io.balsa.role.IdleDrivenTime;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +38,7 @@ final class IdleSubscriptionTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger questions = new AtomicInteger();
     private final Map<String, Long> applied = new ConcurrentHashMap<>(Map.of(S1, 9L, S2, 9L));
+    private final Map<String, String> roles = new ConcurrentHashMap<>(Map.of(S1, "Follower", S2, "Follower"));
     private final TestProbe<Sent> requests = KIT.createTestProbe();
     private final TestProbe<Processed> feed = KIT.createTestProbe();
     private final RequestQueue queue = new RequestQueue(SETTINGS, nanos::get);
@@ -96,6 +99,33 @@ final class IdleSubscriptionTest {
         requests.expectNoMessage(Duration.ZERO);
     }
 
+    @Test
+    void aNewOneBeginsAtTheLeader() {
+        roles.put(S2, "Leader");
+        idleForASecond(subscribe());
+
+        assertThat(List.of(subscribe(), subscribe())).map(Sent::server).containsExactly(S2, S2);
+    }
+
+    @Test
+    void aFullServerIsLeftAtOnceAndAFullClusterIsAskedOnlyOnce() {
+        refuseAsFull(subscribe());
+        assertThat(requests.receiveMessage().request().from())
+                .as("the end at the first")
+                .isZero();
+        Sent second = requests.receiveMessage();
+        refuseAsFull(second);
+
+        assertThat(second.server()).isEqualTo(S2);
+        requests.expectNoMessage(Duration.ZERO);
+    }
+
+    private void refuseAsFull(Sent sent) {
+        ClientRequest.Subscribe request = sent.request();
+        request.client().answer(new ClientReply.Rejected(request.request(), ClientReply.Reason.BUSY, Optional.empty()));
+        ManualTime.get(KIT.system()).timePasses(Duration.ofMillis(1)); // returns when all actors are idle
+    }
+
     private Sent subscribe() {
         var _ = connection.subscribe(10).next(Duration.ofMinutes(1));
         Sent sent = requests.receiveMessage();
@@ -125,7 +155,8 @@ final class IdleSubscriptionTest {
         return message -> {
             if (message instanceof AdminRequest.GetStatus question) {
                 questions.incrementAndGet();
-                question.replyTo().tell(RaftClientTest.status(question, "test", "Follower", applied.get(server)));
+                question.replyTo()
+                        .tell(RaftClientTest.status(question, "test", roles.get(server), applied.get(server)));
             } else {
                 requests.getRef().tell(new Sent(server, (ClientRequest.Subscribe) message));
             }
