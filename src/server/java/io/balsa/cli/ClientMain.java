@@ -30,9 +30,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -138,7 +136,9 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
     /** The prompt at which this line was typed; empty for a command line of its own. */
     private final Optional<ClientMain> prompt;
 
-    private final Set<Problem> warned = ConcurrentHashMap.newKeySet();
+    /** What the options and the configuration name. It is read once, because that costs more than most verbs. */
+    private ClusterAddresses named;
+
     private Cluster cluster;
     private boolean configuredTransport;
 
@@ -388,10 +388,16 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
      * the configuration.
      */
     ClusterAddresses addresses() {
-        ClusterAddresses known =
-                prompt.map(ClientMain::addresses).orElseGet(() -> fromOptions().withNames(clusterId, group));
+        ClusterAddresses known = prompt.map(ClientMain::addresses).orElseGet(() -> named().withNames(clusterId, group));
         known = configuredTransport ? known.withTunnel(false) : known;
         return timeout == null ? known : known.withTimeout(timeout);
+    }
+
+    private ClusterAddresses named() {
+        if (named == null) {
+            named = fromOptions();
+        }
+        return named;
     }
 
     private ClusterAddresses fromOptions() {
@@ -419,11 +425,8 @@ public final class ClientMain implements Callable<Integer>, Console, BackupSourc
                 : ClusterAddresses.of(ClientConfig.load(resolve(config), environment, this::warn));
     }
 
-    /** Prints a warning once, although each line of a prompt may read the configuration again. */
     private void warn(Problem warning) {
-        if (warned.add(warning)) {
-            output().remark("warning: " + warning.place() + " " + warning.text());
-        }
+        output().remark("warning: " + warning.place() + " " + warning.text());
     }
 
     private static String endpointsIn(Map<String, String> environment) {

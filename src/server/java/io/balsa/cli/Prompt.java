@@ -10,7 +10,6 @@ import io.balsa.cli.prompt.HistoryFile;
 import io.balsa.cli.prompt.Suggestions;
 import io.balsa.cli.script.ShellWords;
 import io.balsa.threads.TimerThread;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -105,7 +104,7 @@ final class Prompt {
      * @return the exit code of the program; empty when there was no verb at all
      */
     Optional<Integer> runScript(InputStream script) {
-        ShellWords commands = new ShellWords(new BufferedReader(new InputStreamReader(script, StandardCharsets.UTF_8)));
+        ShellWords commands = new ShellWords(new InputStreamReader(script, StandardCharsets.UTF_8));
         run(commands);
         if (code.filter(last -> last != ClientExitCode.OK.code()).isPresent()) {
             client.output().remark("the script ends here, at line " + commands.line());

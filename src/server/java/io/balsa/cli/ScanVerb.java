@@ -97,7 +97,9 @@ final class ScanVerb extends Verb {
     }
 
     private void printPart(ClientMain client) {
-        part.forEach(pair -> table.row(pair.key(), pair.value()));
+        if (client.format() != Answer.Format.JSON) {
+            part.forEach(pair -> table.row(pair.key(), pair.value()));
+        }
         String text = switch (client.format()) {
             case TABLE -> printed == 0 ? table.aligned() : table.alignedRows();
             case TEXT -> table.tabbed();

@@ -77,6 +77,23 @@ final class Verbs {
 
     private Verbs() {}
 
+    /** A parser for one line, which runs the line without parsing it again after it has been tried. */
+    private static final class ParsedOnce extends CommandLine {
+        private ParseResult parsed;
+
+        ParsedOnce(ClientMain client) {
+            super(client);
+        }
+
+        @Override
+        public ParseResult parseArgs(String... args) {
+            if (parsed == null) {
+                parsed = super.parseArgs(args);
+            }
+            return parsed;
+        }
+    }
+
     /** The verb {@code completion}: prints a script with which a shell completes verbs and options. */
     @Command(
             name = "completion",
@@ -127,7 +144,7 @@ final class Verbs {
      * the line: to create the models of all verbs takes a noticeable part of the client's start.
      */
     private static CommandLine parser(ClientMain client, String... args) {
-        CommandLine one = bare(client);
+        CommandLine one = bare(new ParsedOnce(client));
         boolean isNamed = Stream.of(args).anyMatch(word -> add(one, word));
         return isNamed && understands(configured(one, client), args) ? one : of(client);
     }
@@ -159,14 +176,13 @@ final class Verbs {
 
     /** Returns a parser that contains all verbs. */
     static CommandLine of(ClientMain client) {
-        CommandLine line = bare(client);
+        CommandLine line = bare(new CommandLine(client));
         VERBS.forEach(line::addSubcommand);
         ALIASES.forEach((name, verb) -> hide(line, name, verb));
         return configured(line, client);
     }
 
-    private static CommandLine bare(ClientMain client) {
-        CommandLine line = new CommandLine(client);
+    private static CommandLine bare(CommandLine line) {
         line.getCommandSpec().addOption(HELP).addOption(VERSION).version("balsa " + ProgramInfo.version());
         return line;
     }

@@ -107,8 +107,9 @@ public final class Answer {
      * @param encoding the name of that other field
      */
     public static void put(Map<String, Object> json, String field, String encoding, byte[] value) {
-        json.put(field, readable(value));
-        if (isBinary(value)) {
+        String text = decode(value);
+        json.put(field, text != null ? text : readable(value));
+        if (text == null) {
             json.put(encoding, "base64");
         }
     }

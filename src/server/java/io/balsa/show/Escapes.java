@@ -46,7 +46,7 @@ final class Escapes {
         CharBuffer letters = CharBuffer.allocate(bytes.length);
         while (rest.hasRemaining()) {
             boolean isInvalid = decoder.decode(rest, letters.clear(), true).isError();
-            letters.flip().chars().forEach(letter -> append(text, (char) letter, backslash));
+            append(text, letters.array(), letters.position(), backslash);
             if (isInvalid) {
                 BYTES.formatHex(text, new byte[] {rest.get()});
             }
@@ -54,19 +54,24 @@ final class Escapes {
         return text.toString();
     }
 
-    private static void append(StringBuilder text, char letter, String backslash) {
-        switch (letter) {
-            case '\\' -> text.append(backslash);
-            case '\n' -> text.append("\\n");
-            case '\r' -> text.append("\\r");
-            case '\t' -> text.append("\\t");
-            default -> {
-                if (Character.isISOControl(letter)) {
-                    BYTES.formatHex(text, String.valueOf(letter).getBytes(UTF_8));
-                } else {
-                    text.append(letter);
-                }
+    private static void append(StringBuilder text, char[] letters, int length, String backslash) {
+        int plain = 0;
+        for (int i = 0; i < length; i++) {
+            if (letters[i] == '\\' || Character.isISOControl(letters[i])) {
+                text.append(letters, plain, i - plain).append(escaped(letters[i], backslash));
+                plain = i + 1;
             }
         }
+        text.append(letters, plain, length - plain);
+    }
+
+    private static String escaped(char letter, String backslash) {
+        return switch (letter) {
+            case '\\' -> backslash;
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            default -> BYTES.formatHex(String.valueOf(letter).getBytes(UTF_8));
+        };
     }
 }

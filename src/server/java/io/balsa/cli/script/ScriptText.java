@@ -4,18 +4,18 @@ import io.balsa.cli.failure.Failure;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
+import java.nio.CharBuffer;
 
-/** The characters of a script, with their line and column. It reads no further than it is asked, for a pipe. */
+/** The characters of a script, with their line and column. It waits for no more than it is asked, for a pipe. */
 final class ScriptText {
     static final int END = -1;
-
-    private static final int UNREAD = -2;
 
     /** What Java has put in the place of bytes that are not UTF-8. */
     private static final char REPLACED = '\uFFFD';
 
     private final Reader reader;
-    private int next = UNREAD;
+    private final CharBuffer unread = CharBuffer.allocate(8192).flip();
+    private boolean hasEnded;
     private int last = END;
     private int line = 1;
     private int column = 1;
@@ -40,8 +40,11 @@ final class ScriptText {
     /** Returns the next character without taking it; {@link #END} when there is none. */
     int peek() {
         try {
-            next = next == UNREAD ? reader.read() : next;
-            return next;
+            while (!unread.hasRemaining() && !hasEnded) {
+                hasEnded = reader.read(unread.clear()) < 0;
+                unread.flip();
+            }
+            return hasEnded ? END : unread.get(unread.position());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -61,6 +64,19 @@ final class ScriptText {
         return skip();
     }
 
+    /** Takes the ASCII letters and digits that follow and have already arrived. No rule of quoting concerns them. */
+    String takePlain() {
+        char[] letters = unread.array();
+        int begin = unread.position();
+        int end = begin;
+        while (end < unread.limit() && letters[end] < 0x80 && Character.isLetterOrDigit(letters[end])) {
+            last = letters[end++];
+        }
+        unread.position(end);
+        column += end - begin;
+        return new String(letters, begin, end - begin);
+    }
+
     /** Takes the next character, whatever it is. */
     int skip() {
         int letter = peek();
@@ -71,7 +87,7 @@ final class ScriptText {
             column++;
         }
         last = letter;
-        next = letter == END ? END : UNREAD;
+        unread.position(unread.position() + (letter == END ? 0 : 1));
         return letter;
     }
 

@@ -3,6 +3,7 @@ package io.balsa.cli.script;
 import io.balsa.cli.failure.Failure;
 import io.balsa.cli.script.ScriptText.Place;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -23,7 +24,7 @@ final class ShellWord {
     private static final Pattern OPTION = Pattern.compile("--[a-z-]+");
 
     /** The options whose value is {@code KEY=VALUE}. */
-    private static final String PAIR_OPTION = "--(if|put|put-keep-ttl)";
+    private static final Set<String> PAIR_OPTIONS = Set.of("--if", "--put", "--put-keep-ttl");
 
     private static final String QUOTE_IT = "put the whole word in single quotes, and write '\\'' for each ' in it";
 
@@ -61,7 +62,7 @@ final class ShellWord {
     /** @param previous the word before this one; empty for the first of a line */
     ShellWord(ScriptText text, String previous) {
         this.text = text;
-        this.isInName = previous.matches(PAIR_OPTION);
+        this.isInName = PAIR_OPTIONS.contains(previous);
     }
 
     /**
@@ -111,12 +112,12 @@ final class ShellWord {
             throw place.mistake("the key of this pair has an equals sign", "use put for such a key");
         }
         if (letter == '=' && (isInName || OPTION.matcher(shell).matches())) {
-            isInName = !isInName && shell.toString().matches(PAIR_OPTION);
+            isInName = !isInName && PAIR_OPTIONS.contains(shell.toString());
             valueStart = shell.length() + 1;
             hasBracket = false;
             hasBareSpecial = false;
         }
-        add(String.valueOf(letter));
+        add(letter + text.takePlain());
         last = Part.BARE;
     }
 
@@ -173,7 +174,7 @@ final class ShellWord {
 
     private void readSingleQuoted(Place opening) {
         for (char letter = inside('\'', opening); letter != '\''; letter = inside('\'', opening)) {
-            add(String.valueOf(letter));
+            add(letter + text.takePlain());
         }
     }
 
@@ -193,7 +194,7 @@ final class ShellWord {
             } else if (letter == '\\') {
                 readQuotedEscape();
             } else {
-                add(String.valueOf(letter));
+                add(letter + text.takePlain());
             }
             refuseIf(text.isAtLineEnd(), meantToClose);
         }
