@@ -5,6 +5,7 @@ import io.balsa.peers.library.LibrarySuites;
 import io.balsa.peers.run.Child;
 import io.balsa.peers.run.Plan;
 import io.balsa.peers.run.Suite;
+import io.balsa.peers.server.ColdSuites;
 import io.balsa.peers.server.DataSuite;
 import io.balsa.peers.server.LargeJournal;
 import io.balsa.peers.server.OverloadSuite;
@@ -91,6 +92,7 @@ public final class Bench implements Callable<Integer> {
         System.out.println(plan.describe());
         new LibrarySuites(plan).run();
         new ServerSuites(plan).run();
+        new ColdSuites(plan).run();
         new DataSuite(plan).run();
         new StartSuite(plan).run();
         if (plan.gigabytes().isPresent()) {

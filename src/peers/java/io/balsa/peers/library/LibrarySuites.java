@@ -61,13 +61,13 @@ public final class LibrarySuites {
     }
 
     private void cold() throws Exception {
-        for (int inFlight : List.of(1, 64)) {
+        for (int inFlight : IN_FLIGHT) {
             Cold.compare(
                     "library on loopback, " + inFlight + " in flight",
                     plan.turns(),
                     plan.subjects(Suite.COLD_LIBRARY),
                     LibraryCluster::new,
-                    (cluster, time) -> cluster.load(inFlight, time));
+                    cluster -> time -> cluster.load(inFlight, time));
         }
     }
 

@@ -13,9 +13,16 @@ public final class Cold {
 
     private Cold() {}
 
-    /** A load that lasts for a time. */
+    /** Connects the clients of a load to a cluster that has a leader. */
     public interface Load<T> {
-        Figures put(T cluster, Duration time) throws Exception;
+        Clients connect(T cluster) throws Exception;
+    }
+
+    /** The clients of a load. */
+    public interface Clients {
+        Figures run(Duration time) throws Exception;
+
+        default void close() throws InterruptedException {}
     }
 
     /** Starts a new cluster for each turn. */
@@ -34,16 +41,19 @@ public final class Cold {
         cluster.start();
         cluster.leader();
         Duration elected = since(began);
-        if (BEGIN.minus(elected).compareTo(SHORTEST_LOAD) >= 0) {
-            load.put(cluster, BEGIN.minus(elected));
+        Clients clients = load.connect(cluster);
+        Duration early = BEGIN.minus(since(began));
+        if (early.compareTo(SHORTEST_LOAD) >= 0) {
+            clients.run(early);
         }
         Duration left = END.minus(since(began));
         if (left.compareTo(SHORTEST_LOAD) < 0) {
-            throw new IOException(cluster.subject().name() + " took " + elected + " to start; use an idle host");
+            throw new IOException(cluster.subject().name() + " took " + since(began) + " to start; use an idle host");
         }
-        Figures figures = Turns.withCompilers(cluster, running -> load.put(running, left));
+        Figures figures = Turns.withCompilers(cluster, _ -> clients.run(left));
+        clients.close();
         cluster.remove();
-        return figures.with("leader after s", elected.toMillis() / 1e3);
+        return figures.with("leader after s", elected.toMillis() / 1e3).with("measured s", left.toMillis() / 1e3);
     }
 
     private static Duration since(long began) {

@@ -25,7 +25,7 @@ public final class Plan {
             paramLabel = "SUITE",
             description = {
                 "Any of ${COMPLETION-CANDIDATES}; default: library.",
-                "cold_library and cold_http measure seconds 10 to 30 after a start.",
+                "cold_library, cold_http and cold_clients measure seconds 10 to 30 after a start.",
                 "data compares reads, scans and large values.",
                 "persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL.",
                 "first_commit measures the CPU time of three new nodes until their first commit.",

@@ -39,6 +39,10 @@ final class Crowd {
         return measure("write 1", time);
     }
 
+    Child process() {
+        return process;
+    }
+
     void close() throws InterruptedException {
         process.kill();
     }

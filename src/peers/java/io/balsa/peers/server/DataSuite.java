@@ -57,10 +57,16 @@ public final class DataSuite {
             }
             cluster.start();
             clusters.add(cluster);
-            ProcessBuilder client = subject.java(
-                    StoreProcess.class, subject.system(), cluster.leader().argument());
-            clients.put(cluster, new Child("the client of " + subject.name(), client));
+            clients.put(cluster, clientOf(cluster));
         }
+    }
+
+    static Child clientOf(HttpServers cluster) throws Exception {
+        Subject subject = cluster.subject();
+        return new Child(
+                "the client of " + subject.name(),
+                subject.java(
+                        StoreProcess.class, subject.system(), cluster.leader().argument()));
     }
 
     private void remove() throws Exception {
@@ -76,13 +82,17 @@ public final class DataSuite {
             clients.get(cluster).ask("prepare", Duration.ZERO);
         }
         for (Load load : LOADS) {
-            Turns.compareWarm(load.title(), plan, clusters, cluster -> measure(cluster, load, plan.turn()));
+            Turns.compareWarm(
+                    load.title(),
+                    plan,
+                    clusters,
+                    cluster -> measure(cluster, clients.get(cluster), load.order(), plan.turn()));
         }
     }
 
-    private Figures measure(HttpServers cluster, Load load, Duration time) throws Exception {
+    static Figures measure(HttpServers cluster, Child client, String order, Duration time) throws Exception {
         Duration before = cluster.processorTime();
-        String result = clients.get(cluster).ask(load.order() + " " + time.toMillis(), time);
+        String result = client.ask(order + " " + time.toMillis(), time);
         return Figures.ofLoad(result, cluster.processorTime().minus(before));
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.peers.server;
 
-import io.balsa.peers.run.Cold;
 import io.balsa.peers.run.Figures;
 import io.balsa.peers.run.Place;
 import io.balsa.peers.run.Plan;
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** The suites with etcd and ZooKeeper, on the same clusters. */
 public final class ServerSuites {
     private static final int RIVALS = 8;
-    private static final int WATCHERS = 1000;
+    static final int WATCHERS = 1000;
 
     /** The time for the nodes to become idle after a load. */
     private static final Duration RECOVERY = Duration.ofSeconds(6);
@@ -58,25 +57,6 @@ public final class ServerSuites {
         }
         for (Servers cluster : clusters) {
             cluster.remove();
-        }
-        if (plan.has(Suite.COLD_HTTP)) {
-            cold();
-        }
-    }
-
-    private void cold() throws Exception {
-        for (Subject subject : plan.subjects(Suite.COLD_HTTP)) {
-            if (Servers.of(subject) instanceof BalsaServers balsa) {
-                balsa.subject().prepare();
-            }
-        }
-        for (int connections : List.of(1, 64)) {
-            Cold.compare(
-                    "HTTP PUT at the leader, connections: " + connections,
-                    plan.turns(),
-                    plan.subjects(Suite.COLD_HTTP),
-                    subject -> (HttpServers) Servers.of(subject),
-                    (cluster, time) -> cluster.putMany(cluster.leader(), connections, time));
         }
     }
 

@@ -43,6 +43,7 @@ final class StoreProcess implements Orders.Taker {
     public Object answer(String... order) throws Exception {
         return switch (order[0]) {
             case "prepare" -> fill("small", KEYS, Servers.VALUE) + fill("large", LARGE_KEYS, large);
+            case "prepare-get" -> fill("small", 1, Servers.VALUE);
             case "fill" -> fill("large", Integer.parseInt(order[1]), large);
             case "get" -> repeat(order, loop -> expect(store.get("small", loop), Servers.VALUE.length()));
             case "scan" -> repeat(order, loop -> expect(store.scan("small"), KEYS));
