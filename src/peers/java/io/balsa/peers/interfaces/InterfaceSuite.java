@@ -152,7 +152,7 @@ public final class InterfaceSuite {
     }
 
     private void timeWholeProcesses(Subject subject, int turns) throws Exception {
-        wholeProcesses.add("\none whole process of bin/one put by client.sh");
+        wholeProcesses.add("\none put by a whole process of bin/client.sh");
         Turns.take(turns, List.copyOf(clusters.keySet()), target -> {
                     long began = System.nanoTime();
                     new Child("client.sh", target.client(subject, "put", "greeting", "hello")).awaitSuccess();
