@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class ClientSystemTest {
     @Test
     void anActorClientConnectsBeforeItsFirstRequestAndOpensWithoutAnAnswer() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.ofLiteral("127.0.0.1"));
                 Connection connection = Connection.open("127.0.0.1:" + silent.getLocalPort())) {
             silent.setSoTimeout((int) Waiting.LIMIT.toMillis());
 
