@@ -103,7 +103,7 @@ public record Subject(String name, String system, Path jdk, Path distribution, L
         String own = System.getProperty("java.class.path");
         return system.equals(BALSA)
                 ? distribution.resolve("lib") + "/*:"
-                        + own.replaceAll(":[^:]*/((core|server)/classes|balsa-core-[^:/]*)(?=:|$)", "")
+                        + own.replaceAll(":[^:]*/(target/(?!peers)[^:/]*/classes|balsa-core-[^:/]*)(?=:|$)", "")
                 : own;
     }
 }
