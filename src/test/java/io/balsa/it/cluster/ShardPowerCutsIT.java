@@ -1,6 +1,7 @@
 package io.balsa.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
@@ -70,8 +71,11 @@ final class ShardPowerCutsIT {
         Shell.Result built = Shell.run("cc", "-O2", "-Wall", "-shared", "-fPIC", "-o", library.toString(), source);
         assertThat(built.code()).as(built.err()).isZero();
 
-        assertThat(writersWithLosses(3, Map.of("LD_PRELOAD", library.toString())))
-                .isNotEmpty();
+        // Either a client misses its write, or the nodes notice the loss first and refuse to start.
+        assertThatThrownBy(() -> assertThat(writersWithLosses(3, Map.of("LD_PRELOAD", library.toString())))
+                        .as("writers with losses")
+                        .isEmpty())
+                .hasMessageFindingMatch("writers with losses|records as synced and committed");
     }
 
     private List<Integer> writersWithLosses(int cuts, Map<String, String> environment) throws Exception {
