@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
-# Parts: platforms (Wine, other versions of Pekko, Scala 3, Spring Boot 3, proxies, the browser, the last release, and a
-# short fuzzing), seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak),
+# Parts: platforms (the tests with the tag platform, Spring Boot 3 and 4, a few schedules of threads, and a short
+# fuzzing), seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak),
 # rounds (long forms of other tests), spring (20 rounds with both versions of Boot), fuzz, long-run (real processes under
 # all faults, for LONG_RUN_MINUTES, by default 120 and then 60 with shards, from LONG_RUN_SEED), release (publishes the
 # last commit into a folder, and installs it as users do), kubernetes (needs a cluster and two images:
@@ -66,10 +66,19 @@ longer() {
     esac
 }
 
+# boots NAME OPTION...: runs all tests of the Spring starter with both versions of Boot.
+boots() {
+    name=$1
+    shift
+    step "$name" mvn -B -ntp -b singlethreaded -Pall,soak,quick -pl src/spring/test/boot3,src/spring/test/boot4 -am \
+        "$@" verify
+}
+
 platforms() {
     step install .ci/install build tests platforms
     verify platforms -Dgroups='platform & !soak'
-    step boot3 mvn -B -ntp -Pall,soak,quick -pl src/spring/test/boot3 -am verify
+    boots boots
+    step short-schedules bin/schedules.sh --seeds 100
     # Other inputs at each commit, and the same ones when a run of one commit is repeated.
     step short-fuzz env SEED="$(git rev-list --count HEAD)" bin/fuzz.sh 10
 }
@@ -143,8 +152,7 @@ rounds() {
 }
 
 spring() {
-    step spring mvn -B -ntp -b singlethreaded -Pall,soak,quick -pl src/spring/test/boot3,src/spring/test/boot4 -am \
-        -Dbalsa.spring.rounds=20 verify
+    boots spring -Dbalsa.spring.rounds=20
 }
 
 fuzz() {

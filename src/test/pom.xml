@@ -42,7 +42,7 @@
     <!-- With the quick compiler alone, a JVM would have only 48 MB for compiled code. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m
       -XX:-OmitStackTraceInFastThrow -Djava.net.preferIPv4Stack=true</test.jvm>
-    <!-- Tests that depend on no clock, and cost less together in one JVM. See the profiles ci and seeds. -->
+    <!-- Tests that depend on no clock. See the profiles ci and seeds. -->
     <seeds.tests>io/balsa/sim/*Test,io/balsa/sim/runs/*Test,io/balsa/architecture/*Test</seeds.tests>
     <!-- Without the better compiler, on which short tests would spend half of their time. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
@@ -612,14 +612,14 @@
       </build>
     </profile>
     <!--
-      With -Pall, for .ci/beside: runs the seeds in one JVM, because each further one would compile the same code again.
+      With -Pall, for .ci/beside: runs the seeds in two JVMs, because they end the run, and would leave a core idle.
       No other JVM of tests has the better compiler there, so the test of the cipher that goes with it runs here too.
     -->
     <profile>
       <id>seeds</id>
       <properties>
         <test>${seeds.tests},CredentialsTest#withOnlyTheQuickCompiler*</test>
-        <surefire.forks>1</surefire.forks>
+        <surefire.forks>2</surefire.forks>
         <!-- These tests get only the processor time that the others leave. -->
         <surefire.timeout>3600</surefire.timeout>
         <test.timeouts>disabled</test.timeouts>

@@ -167,15 +167,9 @@
 
   <profiles>
     <profile>
-      <id>soak</id>
-      <modules>
-        <module>boot3</module>
-      </modules>
-    </profile>
-    <profile>
       <id>all</id>
       <properties>
-        <excludedGroups/>
+        <excludedGroups>platform</excludedGroups>
       </properties>
       <build>
         <plugins>
@@ -190,7 +184,7 @@
               </systemPropertyVariables>
               <redirectTestOutputToFile>true</redirectTestOutputToFile>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <!-- ScheduledJobIT mostly waits for ticks, and the other tests run meanwhile. -->
+              <!-- These tests mostly wait. -->
               <forkCount>2</forkCount>
               <runOrder>reversealphabetical</runOrder>
             </configuration>
@@ -206,6 +200,15 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <modules>
+        <module>boot3</module>
+      </modules>
+      <properties>
+        <excludedGroups/>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program has {@code balsa-client} and {@code balsa-core}, as two of its libraries may bring them. */
+@Tag("platform")
 final class BothJarsIT {
     private static final String VERSION = Shell.HOME.getFileName().toString().substring("balsa-".length());
     private static final Path CLIENT = Shell.HOME.resolveSibling("client/balsa-client-" + VERSION + ".jar");

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that embed {@code io.balsa.Raft}, each in a process of its own. */
+@Tag("platform")
 final class EmbeddedProcessIT {
     /** A node declines to lead until it has run for the shortest election timeout. */
     private static final Duration DECLINES_AFTER_START = ConfigFactory.load().getDuration("raft.election-timeout.min");

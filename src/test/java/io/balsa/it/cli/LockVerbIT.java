@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code client.sh lock} and {@code client.sh elect}: what becomes of their programs and of what they hold. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("platform")
 final class LockVerbIT {
     /** Writes the fence, and runs until it is ended. {@code exec} makes it a single process. */
     private static final String RUNS_ON = "echo $BALSA_FENCE; exec sleep 600";

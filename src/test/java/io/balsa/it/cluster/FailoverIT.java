@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -9} of the leader and its restart.
  */
 @Timing
+@Tag("platform")
 final class FailoverIT {
     /** Each picks a node at random. With several, some are likely to lose theirs, and some only the leader. */
     private static final int HTTP_CLIENTS = 4;

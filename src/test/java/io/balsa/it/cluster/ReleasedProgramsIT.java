@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * upgraded while they are stopped. The programs are compiled here, so a change of the API fails this test until they
  * are ported. Outgoing connections can take the ports in the data, so the nodes move to reserved ones.
  */
+@Tag("platform")
 final class ReleasedProgramsIT {
     private final ClassLoader testClasses = Thread.currentThread().getContextClassLoader();
     private final Map<String, String> peers = new TreeMap<>();

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/certs.sh}, run from a shell. */
+@Tag("platform")
 final class CertsIT {
     /** Each keytool would spend half of its processor time on the optimizing compiler. */
     private static final Map<String, String> QUICKLY =

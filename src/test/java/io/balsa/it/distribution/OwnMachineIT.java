@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.PMap;
 
 /** {@code bin/node.sh} runs a machine from a jar in {@code lib/}. The client has the distribution without it. */
+@Tag("platform")
 final class OwnMachineIT {
     private static final String NODE = "node-1";
 

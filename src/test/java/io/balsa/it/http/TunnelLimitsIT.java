@@ -29,10 +29,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever a client sends through a tunnel, a node with a small heap goes on serving the others. */
+@Tag("platform")
 final class TunnelLimitsIT {
     private static final byte[] KEY = "large".getBytes(UTF_8);
     private static final byte[] GET = new KvQuery.Get(KEY).encode();

@@ -26,10 +26,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages for operators show what their commands print for the three nodes in {@code conf}. */
+@Tag("platform")
 final class OperatorPagesIT {
     /** An answer of etcd 3.4, in place of the page's call of etcdctl. */
     private static final String ETCD = """

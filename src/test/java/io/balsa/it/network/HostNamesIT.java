@@ -17,10 +17,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Host names that get their address late, or change it. A hosts file for the JVM takes the place of a name server. */
+@Tag("platform")
 final class HostNamesIT {
     /**
      * A node must start although its name has no address yet, as when a machine boots. Later it gets another address,

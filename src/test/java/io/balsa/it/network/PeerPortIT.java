@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node with 256 MB, and programs that send to its port what no node sends. A second later the node uses no more than
  * before. {@code -Dsecurity.frames=100000} is the long run.
  */
+@Tag("platform")
 final class PeerPortIT {
     private static final int FRAMES = Integer.getInteger("security.frames", 300);
 

@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * one log line of each kind per minute, and the cluster keeps working.
  * {@code -Dsecurity.blobs=10000 -Dsecurity.connections=2000} is the long run.
  */
+@Tag("platform")
 final class SecurityIT {
     private static final int BLOBS = Integer.getInteger("security.blobs", 100);
     private static final int CONNECTIONS = Integer.getInteger("security.connections", 300);

@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * or less, and after a pause of the leader of 2 s all are served again within 10 s and have kept their locks.
  */
 @Timing
+@Tag("platform")
 final class SmallMachineIT {
     private static final int MILLICORES = 500;
     private static final Duration AFTER_START = Duration.ofMinutes(1);

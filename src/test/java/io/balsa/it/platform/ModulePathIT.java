@@ -14,10 +14,12 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A modular program runs with the {@code module-info.java} of the manual, and without its lines learns them. */
+@Tag("platform")
 final class ModulePathIT {
     private static final String OF_CORE = "(balsa-core|pekko-(?!http|parsing)|scala|config|ssl|"
             + "jackson-(?!module-scala)|slf4j|agrona|reactive|asn|lz4).*";

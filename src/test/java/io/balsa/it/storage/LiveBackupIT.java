@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup has nothing that was deleted or replaced before it. The texts are random, so compression hides none. */
-@Tag("light")
+@Tag("platform")
 final class LiveBackupIT {
     private static final String KEYS = "/api/v1/kv/";
 

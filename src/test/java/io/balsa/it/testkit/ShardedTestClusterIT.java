@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("light")
+@Tag("platform")
 final class ShardedTestClusterIT {
     /** Fails on every command. */
     public static final class Failing implements StateMachine {

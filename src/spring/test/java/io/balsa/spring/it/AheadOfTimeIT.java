@@ -17,11 +17,13 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** An AOT build fixes the beans. A mode that needs other ones is refused with that cause. */
+@Tag("platform")
 final class AheadOfTimeIT {
     private static final String ENDPOINTS = "balsa.client.endpoints=http://" + Apps.address();
 

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** DevTools closes the context and starts another in the same JVM, which needs the node's port and folder again. */
+@Tag("platform")
 final class DevToolsIT {
     @Test
     void aRestartFindsThePortFreeAndTheDataKept(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)

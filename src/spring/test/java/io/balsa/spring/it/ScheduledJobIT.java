@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The signals take turns at the worst moments: at an instance in the middle of a job, and at the leader of the
  * cluster just before a tick.
  */
+@Tag("platform")
 final class ScheduledJobIT {
     private static final int SIGTERMS = Integer.getInteger("balsa.spring.rounds", 2);
     private static final int KILLS = Integer.getInteger("balsa.spring.rounds", 1);
