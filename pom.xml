@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa-bom</artifactId>
-    <version>1.3.0</version>
+    <version>2.0.0</version>
     <relativePath>src/bom/pom.xml</relativePath>
   </parent>
   <artifactId>balsa-parent</artifactId>

@@ -1,6 +1,6 @@
 # The image of a node. In the folder of the unpacked distribution:
-#   docker build -t balsa:1.3.0 -f conf/deploy/Dockerfile .
-#   docker run --rm -p 127.0.0.1:8051:8051 -v balsa:/data balsa:1.3.0 deploy/container.conf
+#   docker build -t balsa:2.0.0 -f conf/deploy/Dockerfile .
+#   docker run --rm -p 127.0.0.1:8051:8051 -v balsa:/data balsa:2.0.0 deploy/container.conf
 # This runs a single node, which creates its secret in the volume and prints how to connect. To use a configuration of
 # your own, mount the file and name it instead. compose.yml has three nodes. There is no default, with which each
 # replica of a service would be a cluster of its own.

@@ -7,7 +7,7 @@
 name: balsa
 
 x-node: &node
-  image: balsa:1.3.0
+  image: balsa:2.0.0
   command: [deploy/compose.conf]
   environment: {JAVA_OPTS: -Xmx512m}
   # Also after a reboot of the machine.

@@ -9,7 +9,7 @@ name: replicas
 
 services:
   balsa:
-    image: balsa:1.3.0
+    image: balsa:2.0.0
     command: [deploy/replicas.conf]
     environment: {JAVA_OPTS: -Xmx512m}
     # Also after a reboot of the machine.

@@ -197,7 +197,7 @@ spec:
                   matchLabels: {app: balsa}
       containers:
         - name: balsa
-          image: "balsa:1.3.0"
+          image: "balsa:2.0.0"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -348,7 +348,7 @@ spec:
       securityContext: {runAsUser: 10001, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: secret
-          image: "balsa:1.3.0"
+          image: "balsa:2.0.0"
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           resources:
             requests: {cpu: 10m, memory: 64Mi}

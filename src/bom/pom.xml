@@ -7,7 +7,7 @@
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa-bom</artifactId>
-  <version>1.3.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
 
   <name>Balsa BOM</name>

@@ -4,7 +4,7 @@
 fullnameOverride: ""
 
 # ../Dockerfile builds it.
-image: balsa:1.3.0
+image: balsa:2.0.0
 
 # raft.cluster-id. Change it only for a restore.
 clusterId: example

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa-spring-tests</artifactId>
-    <version>1.3.0</version>
+    <version>2.0.0</version>
   </parent>
   <artifactId>balsa-spring-tests-boot4</artifactId>
 

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-pekko</artifactId>
-      <version>1.3.0</version>
+      <version>2.0.0</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -23,7 +23,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-testkit</artifactId>
-      <version>1.3.0</version>
+      <version>2.0.0</version>
       <scope>test</scope>
     </dependency>
     <!-- Not every repository has the test kit of Pekko 1.7.1. The exclusions keep the rest of Pekko at that version. -->
