@@ -1,15 +1,19 @@
 package io.balsa.peers.run;
 
-import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
-/** Measures seconds 10 to 30 after the start of a cluster, which is under load from its first leader on. */
+/**
+ * Measures seconds 10 to 30 after the start of a cluster, which is under load from its first leader on. Clients that
+ * connect later are measured from then on, for ten seconds or more, and a column shows when that was.
+ */
 public final class Cold {
     private static final Duration BEGIN = Duration.ofSeconds(10);
     private static final Duration END = Duration.ofSeconds(30);
     private static final Duration SHORTEST_LOAD = Duration.ofSeconds(1);
+    private static final Duration SHORTEST_MEASUREMENT = Duration.ofSeconds(10);
 
     private Cold() {}
 
@@ -46,14 +50,12 @@ public final class Cold {
         if (early.compareTo(SHORTEST_LOAD) >= 0) {
             clients.run(early);
         }
-        Duration left = END.minus(since(began));
-        if (left.compareTo(SHORTEST_LOAD) < 0) {
-            throw new IOException(cluster.subject().name() + " took " + since(began) + " to start; use an idle host");
-        }
-        Figures figures = Turns.withCompilers(cluster, _ -> clients.run(left));
+        Duration from = since(began);
+        Duration time = Collections.max(List.of(END.minus(from), SHORTEST_MEASUREMENT));
+        Figures figures = Turns.withCompilers(cluster, _ -> clients.run(time));
         clients.close();
         cluster.remove();
-        return figures.with("leader after s", elected.toMillis() / 1e3).with("measured s", left.toMillis() / 1e3);
+        return figures.with("leader after s", elected.toMillis() / 1e3).with("from second", from.toMillis() / 1e3);
     }
 
     private static Duration since(long began) {
