@@ -4,7 +4,7 @@
 #   publish  runs bin/release.sh with a key that is made for the trial, and checks what it has published
 #   again    releases a clone of the commit with another time zone, locale and umask: the bytes must be equal
 #   bundle   writes the bundle for Maven Central from a clone without placeholders, and checks its files
-#   archive  unpacks the distribution, and runs a node, the client, the program of the README and its test
+#   archive  unpacks the distribution, and runs the demo, a node, the client, the README's program and the shopping cart
 #   clone    does the same in a clone from a Git URL, and installs that for a client and the tutorial
 #   maven    builds a fresh project of each kind against the release, in Java, Kotlin and Scala, and runs it
 #   gradle   does the same with Gradle, in Java and Kotlin

@@ -2,10 +2,12 @@
 
 step_archive() {
     unpack "$work/a folder for programs"
+    play_demo "$distribution"
     start_node "$distribution"
     [ "$("$distribution/bin/node.sh" --version)" = "balsa $version" ] || fail "the node is not of $version"
     follow_readme "$distribution"
     follow_actors "$distribution"
+    follow_persistence "$distribution/manual/persistence.md"
     resolve_scala3
 }
 
@@ -13,6 +15,7 @@ step_clone() {
     local clone="$work/a clone"
     rm -rf "$clone" "$work/installed"
     git clone -q "file://$home" "$clone"
+    play_demo "$clone"
     start_node "$clone"
     follow_readme "$clone"
 
@@ -23,7 +26,36 @@ step_clone() {
     mvn -B -q -f "$work/installed/pom.xml" compile dependency:copy-dependencies
     run_client installed
     follow_tutorial "$clone/src/site/markdown/tutorial.md"
+    follow_persistence "$clone/src/site/markdown/persistence.md"
 }
+
+play_demo() {
+    (cd "$1" && timeout 1800 bin/demo.sh) >"$work/demo.log" 2>&1 && grep -qx PASS "$work/demo.log" ||
+        fail "the demo of $1 has failed: $(tail -n 30 "$work/demo.log")"
+}
+
+# follow_persistence PAGE: runs the test of the shopping cart, in a project with the dependencies that the page names.
+follow_persistence() (
+    rm -rf "$work/cart"
+    mkdir -p "$work"/cart/src/{main,test}/java/com/shop
+    cd "$work/cart"
+    block "$1" java 1 >src/main/java/com/shop/Cart.java
+    block "$1" java 2 >src/test/java/com/shop/CartRecoveryTest.java
+    local module bom="<version>$(property pekko-persistence.version)</version><type>pom</type><scope>import</scope>"
+    pom cart "<dependencyManagement><dependencies>
+          $(dependency org.apache.pekko pekko-bom_2.13 "$bom")
+        </dependencies></dependencyManagement>
+        <dependencies>
+          $(dependency io.balsa balsa-persistence "<version>$version</version>")
+          $(for module in persistence cluster-sharding actor-testkit; do
+              dependency org.apache.pekko "pekko-$module-typed_2.13"
+          done)
+          $(dependency org.junit.jupiter junit-jupiter "<version>$(property junit.version)</version>")
+          $(dependency org.assertj assertj-core "<version>$(property assertj.version)</version>")
+        </dependencies>"
+    mvn -B test >output 2>&1 && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' output ||
+        fail "the test of the shopping cart does not pass: $(tail -n 30 output)"
+)
 
 # follow_tutorial PAGE: builds and tests the project of the tutorial with the files and commands of that page.
 follow_tutorial() (
