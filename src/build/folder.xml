@@ -63,9 +63,10 @@
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>true</useProjectArtifact>
       <scope>runtime</scope>
-      <!-- The jar of the core has its classes. -->
+      <!-- The jar of the core has their classes. -->
       <excludes>
         <exclude>io.balsa:balsa-client</exclude>
+        <exclude>org.bouncycastle:bcprov-jdk18on</exclude>
       </excludes>
       <fileMode>0644</fileMode>
     </dependencySet>

@@ -27,6 +27,7 @@ it bundles, and the scripts of Javadoc. Their notices are in those files, in sit
 
 src/build/notices.py writes this file."""
 RULE = "=" * 120
+IN_OWN_JARS = {"io.balsa", "org.bouncycastle"}
 
 # Their POMs say only "BSD" and link to this licence. The bill of materials has BSD-4-Clause for that name.
 CORRECTED = {"jline": "BSD-3-Clause", "paranamer": "BSD-3-Clause"}
@@ -68,7 +69,7 @@ def texts(jar):
 
 def main(bill, lib):
     components = json.loads(Path(bill).read_text("utf-8"))["components"]
-    libraries = sorted((each for each in components if each["group"] != "io.balsa"), key=jar_name)
+    libraries = sorted((each for each in components if each["group"] not in IN_OWN_JARS), key=jar_name)
     jars_by_text = {}
     for library in libraries:
         for text in filter(None, dict.fromkeys(texts(Path(lib, jar_name(library))))):

@@ -51,6 +51,13 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
     </dependency>
+    <!-- Only for the bill of materials: the jar of the core has a copy of it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- Only programs that use io.balsa.coordination.shedlock need it, and they have it already. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>

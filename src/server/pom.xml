@@ -38,6 +38,13 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-core</artifactId>
     </dependency>
+    <!-- Only for the bill of materials: the jar of the core has a copy of it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- For the distribution. A program that depends on this module does not get its 92 MB. -->
     <dependency>
       <groupId>io.balsa</groupId>

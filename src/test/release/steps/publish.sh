@@ -68,6 +68,8 @@ check_distribution() {
         [ "${jar##*/}" = "balsa-$version.jar" ] || grep -q "$(sha256sum <"$jar" | cut -c1-64)" "$bill" ||
             fail "the bill of materials lacks ${jar##*/}"
     done
+    grep -q bcprov "$bill" && grep -q bcprov "$published/balsa-core/$version"/*-cyclonedx.json ||
+        fail "a bill of materials lacks the Bouncy Castle that is copied into the core"
     "$home/src/build/notices.py" "$bill" "$distribution/lib" | diff - "$distribution/THIRD-PARTY.txt" ||
         fail "THIRD-PARTY.txt is stale: see src/build/notices.py"
 }
