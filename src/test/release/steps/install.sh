@@ -105,6 +105,7 @@ follow_readme() (
     local cluster options program
     cluster=$("${client[@]/%text/table}" status | awk 'NR == 1 { print $2 }')
     options="-Draft.client.timeout=1m -Draft.client.endpoints=http://127.0.0.1:$http -Draft.cluster-id=$cluster"
+    : >orders
     JAVA_TOOL_OPTIONS=$options timeout 300 sh -c "exec $(block README.md sh 3)" >orders 2>&1 &
     program=$!
     until grep -q 'key=order-1,' orders; do
