@@ -23,7 +23,7 @@ import io.balsa.show.Covers;
 import io.balsa.show.FollowerTable;
 import io.balsa.show.diagnosis.ClusterChecks;
 import io.balsa.show.diagnosis.Diagnosis;
-import io.balsa.show.diagnosis.DiagnosisCollector;
+import io.balsa.show.diagnosis.DiagnosisCollector.Questions;
 import io.balsa.show.diagnosis.Finding;
 import io.balsa.show.diagnosis.Thresholds;
 import io.balsa.show.machine.JsonClient;
@@ -74,9 +74,20 @@ final class ClusterVerbs {
 
         @Override
         void run(ClientMain client) {
-            client.print(client.cluster().view().toAnswer());
+            client.print(status(client));
             if (watch != null) {
                 untilInterrupted(() -> repeat(client));
+            }
+        }
+
+        /** The usual hint would name this verb. */
+        private static Answer status(ClientMain client) {
+            try {
+                return client.cluster().view().toAnswer();
+            } catch (Failure failure) {
+                throw failure.exitCode() == ClientExitCode.UNAVAILABLE
+                        ? failure.withHint("bin/node.sh starts a node; --timeout 30s waits longer")
+                        : failure;
             }
         }
 
@@ -94,7 +105,7 @@ final class ClusterVerbs {
          */
         private static void refresh(ClientMain client) {
             try {
-                Answer answer = client.cluster().view().toAnswer();
+                Answer answer = status(client);
                 if (client.clearsScreen()) {
                     client.output().print(CLEAR.getBytes(StandardCharsets.US_ASCII));
                 }
@@ -143,25 +154,39 @@ final class ClusterVerbs {
                 description = "Omits these findings: ${COMPLETION-CANDIDATES}.")
         private List<Finding.Kind> except = List.of();
 
-        /** When no HTTP address has a node of this cluster, each counts as a member that is silent or foreign. */
         private Diagnosis examine(ClientMain client) {
             NodeAdmin nodes = client.cluster().nodes();
-            DiagnosisCollector.Questions questions =
-                    new DiagnosisCollector.Questions(nodes::status, nodes::condition, client.cluster()::isListening);
-            Map<String, String> members = ExampleCluster.expectedMembers(client.addresses());
+            Questions questions = new Questions(nodes::status, nodes::condition, client.cluster()::isListening);
+            if (!client.addresses().areHttp()) {
+                return examine(client, questions, ExampleCluster.expectedMembers(client.addresses()));
+            }
+            Map<String, String> members;
             try {
-                members = client.addresses().areHttp() ? client.cluster().firstMembers() : members;
+                members = client.cluster().firstMembers();
             } catch (Failure failure) {
                 RuntimeException reason = switch (failure.exitCode()) {
                     case UNAVAILABLE -> new UnavailableException(failure.getMessage());
                     case UNSAFE -> new RefusedException(Outcome.Refusal.FOREIGN, failure.getMessage());
                     default -> throw failure;
                 };
-                questions = new DiagnosisCollector.Questions(
-                        address -> CompletableFuture.failedFuture(reason),
-                        address -> CompletableFuture.failedFuture(reason),
-                        questions.listens());
+                return examineEndpoints(client, reason);
             }
+            Diagnosis ofMembers = examine(client, questions, members);
+            return ofMembers.isSilence()
+                    ? examineEndpoints(client, new UnavailableException("no member answers"))
+                    : ofMembers;
+        }
+
+        /** Each HTTP address counts as a member that is silent or foreign. Only these ports can be tried from here. */
+        private Diagnosis examineEndpoints(ClientMain client, RuntimeException reason) {
+            Questions failing = new Questions(
+                    _ -> CompletableFuture.failedFuture(reason),
+                    _ -> CompletableFuture.failedFuture(reason),
+                    client.cluster()::isListening);
+            return examine(client, failing, ExampleCluster.expectedMembers(client.addresses()));
+        }
+
+        private Diagnosis examine(ClientMain client, Questions questions, Map<String, String> members) {
             ClusterChecks checks = new ClusterChecks(
                     client.administration().group(),
                     (shard, machine) -> readers(client, shard, machine),

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.ClientProcess.Result;
+import io.balsa.client.UnavailableException;
 import org.junit.jupiter.api.Test;
 
 final class ClusterVerbsTest {
@@ -38,6 +39,25 @@ final class ClusterVerbsTest {
         assertThat(fine.text()).startsWith("nothing looks wrong");
         assertThat(clientProcess.run("diagnose", "--except", "bad-weather").code())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void diagnoseCallsNoNodeDownWhoseEndpointHasJustListedTheMembers() {
+        cluster.fail(new UnavailableException("no answer"));
+
+        Result found = clientProcess.run("--endpoints", "http://127.0.0.1:8051", "diagnose");
+
+        assertThat(found.code()).isEqualTo(9);
+        assertThat(found.text())
+                .contains("its port accepts connections")
+                .doesNotContain("node-down", "start the nodes");
+    }
+
+    @Test
+    void statusDoesNotAdviseItself() {
+        cluster.fail(new UnavailableException("no answer"));
+
+        assertThat(clientProcess.run("status").err()).contains("hint: bin/node.sh starts a node");
     }
 
     @Test

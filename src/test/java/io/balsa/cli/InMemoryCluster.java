@@ -470,7 +470,7 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
 
     @Override
     public boolean isListening(String address) {
-        return false;
+        return address.startsWith("http");
     }
 
     @Override

@@ -88,6 +88,12 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings, Map<
         return findings;
     }
 
+    /** Returns whether no member has answered or refused. */
+    public boolean isSilence() {
+        return view.isEmpty()
+                && findings.stream().map(Finding::kind).allMatch(List.of(Kind.NO_QUORUM, Kind.NODE_DOWN)::contains);
+    }
+
     /** Returns the same diagnosis without findings of these kinds. */
     public Diagnosis without(Collection<Kind> kinds) {
         return new Diagnosis(
