@@ -119,7 +119,7 @@ final class MemberChecks {
                     "cluster",
                     "it stays at format level " + view.formatLevel() + " because of "
                             + String.join(", ", agreed.get(agreed.firstKey())),
-                    "upgrade all nodes to the newest version, one by one, and remove raft.format-level"));
+                    "upgrade any older node, and remove raft.format-level; either can end the option of a rollback"));
         }
     }
 

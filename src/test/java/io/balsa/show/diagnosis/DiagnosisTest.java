@@ -237,6 +237,7 @@ final class DiagnosisTest {
         statuses.put("a2", agreeing(statuses.get("a2"), 2));
 
         assertThat(only(Kind.VERSION_MIX).what()).isEqualTo("it stays at format level 1 because of n3");
+        assertThat(only(Kind.VERSION_MIX).next()).contains("raft.format-level", "rollback");
     }
 
     @Test
