@@ -34,8 +34,8 @@ final class JournalClient implements Extension {
     /** The most bytes that a command takes if it could be split, so that other commands need not wait long. */
     private static final int LARGEST_BATCH = 256 * 1024;
 
-    private static final String NOT_STARTED = "The journal has not answered yet: {}. It starts once every node runs"
-            + " with raft.machines.journal = \"{}\"{}";
+    private static final String NOT_STARTED = "The journal has not answered yet: {}. If that lasts, check that a"
+            + " majority is up, and that every node runs with raft.machines.journal = \"{}\"{}";
 
     private final AtomicBoolean isFirstOutcome = new AtomicBoolean(true);
     private final LoggingAdapter log;
