@@ -46,7 +46,8 @@ final class DataOption {
     private Path found() {
         if (!Files.isDirectory(folder)) {
             throw Failure.usage(
-                    "there is no folder " + folder, "name raft.data-dir/NODE/GROUP, as in --data data/node-1/main");
+                    "there is no folder " + folder.toAbsolutePath(),
+                    "name raft.data-dir/NODE/GROUP, as in --data data/node-1/main");
         }
         List<Path> dataFoldersBelow = dataFoldersBelow();
         if (Files.exists(folder.resolve(StorageIdentity.FILE)) || dataFoldersBelow.isEmpty()) {
