@@ -18,6 +18,10 @@ public final class Plan {
     /** The bytes of each command or value. */
     public static final int SIZE = 256;
 
+    /** Many short turns cancel the changes in the speed of a shared host. Other suites need whole seconds. */
+    private static final List<Suite> WITH_SHORT_TURNS =
+            List.of(Suite.LIBRARY, Suite.LOCKS, Suite.DATA, Suite.INTERFACES);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -81,8 +85,8 @@ public final class Plan {
                 "--gigabytes must be 1 or more, with the suite persistence and no --variant");
         require(turns() >= 1 && warmup().isPositive(), "--turns and --warmup must be 1 or more");
         require(
-                turn().toMillis() >= (suites.equals(List.of(Suite.INTERFACES)) ? 1 : 1000),
-                "--seconds must be 1 or more, or for interfaces alone 0.001 or more");
+                turn().toMillis() >= (WITH_SHORT_TURNS.containsAll(suites) ? 1 : 1000),
+                "--seconds must be 1 or more, or 0.001 or more for " + WITH_SHORT_TURNS);
         require(millicores(0) == 0 || millicores(0) >= 10, "--millicores must be 0, or 10 or more");
         require(
                 variants.isEmpty() || !(has(Suite.SHARDS) || has(Suite.SHARD_IDLE)),

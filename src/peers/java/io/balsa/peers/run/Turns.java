@@ -21,6 +21,7 @@ public final class Turns {
 
     private static final String COMPILERS = "compilers % of a core";
     private static final double IDLE_PERCENT = 5;
+    private static final Duration WARMUP_STEP = Duration.ofSeconds(3);
 
     private Turns() {}
 
@@ -36,10 +37,20 @@ public final class Turns {
             long end = System.nanoTime() + plan.warmup().toNanos();
             double percent;
             do {
-                percent = withCompilers(cluster, turn).of(COMPILERS);
+                percent = compilersInWarmup(cluster, turn);
             } while (percent > IDLE_PERCENT && System.nanoTime() - end < 0);
         }
         compare(title, plan.turns(), clusters, cluster -> withCompilers(cluster, turn));
+    }
+
+    /** A short turn may fall between two compilations, so the turn is repeated for some seconds. */
+    private static <T> double compilersInWarmup(T cluster, Turn<T> turn) throws Exception {
+        Compilers before = Compilers.now();
+        long end = System.nanoTime() + WARMUP_STEP.toNanos();
+        do {
+            turn.take(cluster);
+        } while (System.nanoTime() - end < 0);
+        return before.percentSince();
     }
 
     /** The other clusters are idle meanwhile, so all compiling is for this one or for its clients. */
