@@ -1,5 +1,6 @@
 package io.balsa.peers.run;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -28,7 +29,9 @@ public enum Suite {
     INTERFACES(Timing.of(3, 0.1, 30), "--rows --interfaces");
 
     private final String others;
-    private final Timing defaults;
+    private final int turns;
+    private final Duration turn;
+    private final Duration warmup;
     private final String options;
 
     Suite(String others) {
@@ -41,12 +44,14 @@ public enum Suite {
 
     Suite(String others, Timing defaults, String options) {
         this.others = others;
-        this.defaults = defaults;
+        this.turns = defaults.turns();
+        this.turn = defaults.turn();
+        this.warmup = defaults.warmup();
         this.options = options;
     }
 
     Timing defaults() {
-        return defaults;
+        return new Timing(turns, turn, warmup);
     }
 
     /** Whether this is one of the few suites that use the option. */
