@@ -66,8 +66,8 @@ longer() {
     esac
 }
 
-# boots NAME OPTION...: runs all tests of the Spring starter with both versions of Boot.
-boots() {
+# spring_tests NAME OPTION...: runs all tests of the Spring starter with both versions of Boot.
+spring_tests() {
     name=$1
     shift
     step "$name" mvn -B -ntp -b singlethreaded -Pall,soak,quick -pl src/spring/test/boot3,src/spring/test/boot4 -am \
@@ -77,7 +77,7 @@ boots() {
 platforms() {
     step install .ci/install build tests platforms
     verify platforms -Dgroups='platform & !soak'
-    boots boots
+    spring_tests short-spring
     step short-schedules bin/schedules.sh --seeds 100
     # Other inputs at each commit, and the same ones when a run of one commit is repeated.
     step short-fuzz env SEED="$(git rev-list --count HEAD)" bin/fuzz.sh 10
@@ -152,7 +152,7 @@ rounds() {
 }
 
 spring() {
-    boots spring -Dbalsa.spring.rounds=20
+    spring_tests spring -Dbalsa.spring.rounds=20
 }
 
 fuzz() {
