@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -95,17 +96,21 @@ final class SharingPoolTest {
     }
 
     @Test
-    void journalsThatWaitForADiskAreReplacedWithoutATimer() {
+    void journalsThatWaitForADiskAreReplacedWithoutATimer() throws InterruptedException {
         long never = TimeUnit.DAYS.toNanos(1);
         SharingPool journals = new GrowingPool(1, Sharing.KEEPS_TASKS, Thread::new, new Borrower.Limits(never, never));
         pools.add(journals);
+        CountDownLatch waiting = new CountDownLatch(10);
         for (int i = 0; i < 10; i++) {
             journals.execute(() -> {
                 GrowingPool.beforeBlocking();
                 GrowingPool.beforeBlocking();
+                waiting.countDown();
                 unstuck.join();
             });
         }
+        // A task that arrives while the pool grows can get the new thread, and so pass those in the queue.
+        assertThat(waiting.await(30, TimeUnit.SECONDS)).isTrue();
 
         journals.execute(this::note);
 
