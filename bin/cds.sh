@@ -172,10 +172,18 @@ failed() {
 }
 start_with profile
 # A transfer may fail on a slow machine. The cache then only knows less.
-for verb in 'put greeting hello' 'leader transfer n1' 'bench --seconds 15' 'leader transfer n0' 'bench --seconds 15'; do
-    (profile client "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m $verb) \
-        </dev/null >>client.out 2>&1 || true
-done
+ask() {
+    for verb; do
+        (profile client "$home/bin/client.sh" --endpoints "http://127.0.0.1:$((port + 1000))" --timeout 2m $verb) \
+            </dev/null >>client.out 2>&1 || true
+    done
+}
+ask 'put greeting hello' 'leader transfer n1' 'bench --seconds 15' 'leader transfer n0' 'bench --seconds 15'
+# The node n0 is the first candidate when n2 fails. With that election in the cache, a node needs no warm-up for it.
+ask 'leader transfer n2' 'put greeting hello'
+kill -9 "${running##* }" && wait "${running##* }" 2>/dev/null || true
+running=${running% *}
+ask 'put greeting hello'
 stop
 # Without machine code, because an image may run on another kind of processor.
 "$java" -XX:+UseG1GC -Xmx512m --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \

@@ -8,17 +8,18 @@ import io.balsa.kv.KvCommand;
 import io.balsa.model.NodeId;
 import io.balsa.protocol.RaftMessage;
 import io.balsa.protocol.Target;
+import io.balsa.protocol.reply.AdminReply;
 import io.balsa.threads.QueuedLogger;
 import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,8 +38,8 @@ import org.slf4j.Logger;
  * its own actor system, without network and files. It runs for about a second, and nothing of it remains.
  *
  * <p>It waits until the real cluster has a steady leader, and then runs even on a busy host, where a failover needs it
- * most. It runs early, because its other disk and threads make the JVM discard some of what it has compiled for the
- * real node. The leader leaves it out, because it has just run that code. The serializers cost little and come first.
+ * most. The followers take turns, because it slows a node whose compilers are busy. The leader leaves it out, because
+ * it has just run that code, and so does a node with an ahead-of-time cache. Every node builds its serializers first.
  */
 @InternalApi
 public final class JvmWarmup {
@@ -48,14 +49,14 @@ public final class JvmWarmup {
     /** Time with one leader before the election. */
     private static final Duration BEFORE_ELECTION = Duration.ofSeconds(1);
 
-    /** Largest random delay after that, so that the nodes of one machine do not all warm up at the same time. */
-    private static final Duration SPREAD = Duration.ofSeconds(4);
+    /** Time between the warm-ups of two followers, so that a majority never waits for both. */
+    private static final Duration TURN = Duration.ofSeconds(30);
 
     /** Time limit for the whole warm-up. */
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
-    /** Number of leadership transfers. Later ones run compiled code and take almost no time. */
-    private static final int TRANSFERS = 5;
+    /** Number of leadership transfers. More would mostly keep the compilers busy. */
+    private static final int TRANSFERS = 2;
 
     private static final int COMMANDS_PER_LEADER = 5;
 
@@ -104,14 +105,41 @@ public final class JvmWarmup {
     }
 
     private static void scheduleElection(CaughtUpProbe probe) {
-        if (!HAS_RUN.get()) {
-            Duration turn = Duration.ofMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
-            probe.await(BEFORE_ELECTION, status -> {
-                if (!status.leader().equals(Optional.of(status.node()))) {
-                    after(turn, probe.node(), () -> holdElection(probe.node()));
-                }
-            });
+        if (!HAS_RUN.get() && !hasCache()) {
+            ActorSystem<?> node = probe.node();
+            probe.await(
+                    BEFORE_ELECTION,
+                    status -> node.scheduler()
+                            .scheduleOnce(turnOf(status), () -> takeTurn(probe), node.executionContext()));
         }
+    }
+
+    /** Whether {@code bin/node.sh} has given Java the cache of {@code bin/cds.sh}, whose node has won a failover. */
+    private static boolean hasCache() {
+        return System.getProperty("balsa.archive", "").endsWith(".aot");
+    }
+
+    /**
+     * Returns how long a server waits for its turn. The next voter after the leader by name does not wait, because with
+     * equal priorities it is the first candidate.
+     */
+    static Duration turnOf(AdminReply.Status status) {
+        String leader = status.leader().orElseThrow();
+        Comparator<String> afterLeader = Comparator.<String, Boolean>comparing(name -> name.compareTo(leader) < 0)
+                .thenComparing(Comparator.naturalOrder());
+        return TURN.multipliedBy(status.peers().stream()
+                .filter(AdminReply.Peer::voter)
+                .map(AdminReply.Peer::node)
+                .filter(voter -> !voter.equals(leader) && afterLeader.compare(voter, status.node()) < 0)
+                .count());
+    }
+
+    private static void takeTurn(CaughtUpProbe probe) {
+        probe.await(Duration.ZERO, status -> {
+            if (!status.leader().equals(Optional.of(status.node()))) {
+                begin(() -> holdElection(probe.node()));
+            }
+        });
     }
 
     private static void holdElection(ActorSystem<?> node)
@@ -122,10 +150,6 @@ public final class JvmWarmup {
                     LONGEST,
                     SerializerWarmup.wireOf(Adapter.toClassic(node)));
         }
-    }
-
-    private static void after(Duration delay, ActorSystem<?> node, Step step) {
-        node.scheduler().scheduleOnce(delay, () -> begin(step), node.executionContext());
     }
 
     /**

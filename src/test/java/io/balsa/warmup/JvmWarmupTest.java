@@ -49,7 +49,7 @@ final class JvmWarmupTest {
             node.shutdownTestKit();
         }
 
-        assertThat(leaders).hasSize(7);
+        assertThat(leaders).hasSize(4);
         assertThat(Set.copyOf(leaders)).hasSizeGreaterThan(1);
     }
 
