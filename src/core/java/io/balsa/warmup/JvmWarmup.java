@@ -13,7 +13,6 @@ import io.balsa.threads.QueuedLogger;
 import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +36,9 @@ import org.slf4j.Logger;
  * it does. So some time after its start, a node runs a cluster of three servers in its own process. This cluster has
  * its own actor system, without network and files. It runs for about a second, and nothing of it remains.
  *
- * <p>It waits until the real cluster has a steady leader, and then runs even on a busy host, where a failover needs it
- * most. The followers take turns, because it slows a node whose compilers are busy. The leader leaves it out, because
- * it has just run that code, and so does a node with an ahead-of-time cache. Every node builds its serializers first.
+ * <p>It waits until the real cluster has a steady leader, and for this node's {@link WarmupTurn}. It then runs even on
+ * a busy host, where a failover needs it most. The leader leaves it out, because it has just run that code, and so does
+ * a node with an ahead-of-time cache. Every node builds its serializers first.
  */
 @InternalApi
 public final class JvmWarmup {
@@ -48,9 +47,6 @@ public final class JvmWarmup {
 
     /** Time with one leader before the election. */
     private static final Duration BEFORE_ELECTION = Duration.ofSeconds(1);
-
-    /** Time between the warm-ups of two followers, so that a majority never waits for both. */
-    private static final Duration TURN = Duration.ofSeconds(30);
 
     /** Time limit for the whole warm-up. */
     private static final Duration LONGEST = Duration.ofSeconds(10);
@@ -92,11 +88,12 @@ public final class JvmWarmup {
             Target target =
                     new Target(config.settings().clusterId(), config.settings().group());
             CaughtUpProbe caughtUpProbe = new CaughtUpProbe(node, target, server);
-            Step serializers = () -> {
-                SerializerWarmup.warmUp(Adapter.toClassic(node));
-                scheduleElection(caughtUpProbe);
-            };
-            caughtUpProbe.await(BEFORE_SERIALIZERS, _ -> begin(serializers));
+            caughtUpProbe.await(
+                    BEFORE_SERIALIZERS,
+                    status -> begin(() -> {
+                        SerializerWarmup.warmUp(Adapter.toClassic(node));
+                        scheduleElection(caughtUpProbe, status);
+                    }));
         }
     }
 
@@ -104,34 +101,19 @@ public final class JvmWarmup {
         void run() throws InterruptedException, ExecutionException, TimeoutException, NotSerializableException;
     }
 
-    private static void scheduleElection(CaughtUpProbe probe) {
+    private static void scheduleElection(CaughtUpProbe probe, AdminReply.Status before) {
         if (!HAS_RUN.get() && !hasCache()) {
             ActorSystem<?> node = probe.node();
-            probe.await(
-                    BEFORE_ELECTION,
-                    status -> node.scheduler()
-                            .scheduleOnce(turnOf(status), () -> takeTurn(probe), node.executionContext()));
+            probe.await(BEFORE_ELECTION, status -> {
+                Duration wait = WarmupTurn.waitOf(status, status.commitIndex() - before.commitIndex());
+                node.scheduler().scheduleOnce(wait, () -> takeTurn(probe), node.executionContext());
+            });
         }
     }
 
     /** Whether {@code bin/node.sh} has given Java the cache of {@code bin/cds.sh}, whose node has won a failover. */
     private static boolean hasCache() {
         return System.getProperty("balsa.archive", "").endsWith(".aot");
-    }
-
-    /**
-     * Returns how long a server waits for its turn. The next voter after the leader by name does not wait, because with
-     * equal priorities it is the first candidate.
-     */
-    static Duration turnOf(AdminReply.Status status) {
-        String leader = status.leader().orElseThrow();
-        Comparator<String> afterLeader = Comparator.<String, Boolean>comparing(name -> name.compareTo(leader) < 0)
-                .thenComparing(Comparator.naturalOrder());
-        return TURN.multipliedBy(status.peers().stream()
-                .filter(AdminReply.Peer::voter)
-                .map(AdminReply.Peer::node)
-                .filter(voter -> !voter.equals(leader) && afterLeader.compare(voter, status.node()) < 0)
-                .count());
     }
 
     private static void takeTurn(CaughtUpProbe probe) {

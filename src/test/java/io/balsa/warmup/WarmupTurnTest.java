@@ -13,9 +13,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The order in which the servers a to e warm up. All but c are voters. */
 final class WarmupTurnTest {
     @ParameterizedTest
-    @CsvSource({"a,a,0", "a,b,0", "a,d,30", "a,e,60", "b,d,0", "d,e,0", "d,a,30", "d,b,60", "e,a,0", "d,c,90"})
+    @CsvSource({"a,b,0", "a,d,2", "a,e,4", "b,d,0", "d,e,0", "d,a,2", "d,b,4", "e,a,0", "d,c,6"})
     void followersTakeTurnsFromTheFirstCandidateOn(String leader, String node, long seconds) {
-        assertThat(JvmWarmup.turnOf(status(leader, node))).hasSeconds(seconds);
+        assertThat(WarmupTurn.waitOf(status(leader, node), 0)).hasSeconds(seconds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b,10,0", "b,11,30", "d,11,60"})
+    void underLoadEvenTheFirstCandidateWaits(String node, long committed, long seconds) {
+        assertThat(WarmupTurn.waitOf(status("a", node), committed)).hasSeconds(seconds);
     }
 
     private static AdminReply.Status status(String leader, String node) {
