@@ -79,8 +79,8 @@ final class GroupWatch {
         return KeyClient.copy(scan)
                 .thenApply(pairs -> {
                     ChangeFeeds.Place place = scan.places().get(0);
-                    List<KvReply.Change> values = pairs.entrySet().stream()
-                            .map(pair -> new KvReply.Change(place.index(), pair.getKey(), Optional.of(pair.getValue())))
+                    List<KvReply.Change> values = pairs.stream()
+                            .map(pair -> new KvReply.Change(place.index(), pair.key(), Optional.of(pair.value())))
                             .toList();
                     return new KvReply.Changes(values, place.index(), true, false, place.generation());
                 })

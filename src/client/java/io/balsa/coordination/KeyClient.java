@@ -9,14 +9,16 @@ import io.balsa.kv.KeyRouting;
 import io.balsa.kv.KvCommand;
 import io.balsa.kv.KvQuery;
 import io.balsa.kv.KvReply;
+import io.balsa.kv.KvReply.Listed;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,7 +78,7 @@ final class KeyClient {
     }
 
     /** Reads all pairs with a prefix, from all groups that may have some. */
-    CompletionStage<NavigableMap<byte[], byte[]>> scan(byte[] prefix) {
+    CompletionStage<List<Listed>> scan(byte[] prefix) {
         return context.groups()
                 .send(all ->
                         copy(new ConsistentScan(all.map(KeyClient::storeOf), prefix, ConsistentScan.Purpose.LIST)));
@@ -86,26 +88,26 @@ final class KeyClient {
         return query -> group.keys().read(query);
     }
 
-    /** Returns the result of a scan, in memory. */
-    static CompletionStage<NavigableMap<byte[], byte[]>> copy(ConsistentScan scan) {
-        return drain(scan, new TreeMap<>(Arrays::compareUnsigned), new TreeSet<>(Arrays::compareUnsigned));
+    /** Returns the result of a scan, in memory and in the order of the keys. */
+    static CompletionStage<List<Listed>> copy(ConsistentScan scan) {
+        return drain(scan, new ArrayList<>(), new TreeMap<>(Arrays::compareUnsigned));
     }
 
-    private static CompletionStage<NavigableMap<byte[], byte[]>> drain(
-            ConsistentScan scan, NavigableMap<byte[], byte[]> pairs, Set<byte[]> corrected) {
+    private static CompletionStage<List<Listed>> drain(
+            ConsistentScan scan, List<Listed> pairs, Map<byte[], Optional<Listed>> corrections) {
         return scan.next().thenCompose(part -> {
             if (part.startsOver()) {
                 return copy(scan);
             }
-            for (ConsistentScan.Correction correction : part.corrections()) {
-                corrected.add(correction.key());
-                pairs.remove(correction.key());
-                correction.pair().ifPresent(pair -> pairs.put(pair.key(), pair.value()));
+            pairs.addAll(part.pairs());
+            part.corrections().forEach(correction -> corrections.put(correction.key(), correction.pair()));
+            if (!part.isLast()) {
+                return drain(scan, pairs, corrections);
             }
-            part.pairs().stream()
-                    .filter(pair -> !corrected.contains(pair.key()))
-                    .forEach(pair -> pairs.put(pair.key(), pair.value()));
-            return part.isLast() ? CompletableFuture.completedFuture(pairs) : drain(scan, pairs, corrected);
+            pairs.removeIf(pair -> corrections.containsKey(pair.key()));
+            corrections.values().forEach(pair -> pair.ifPresent(pairs::add));
+            pairs.sort(Comparator.comparing(Listed::key, Arrays::compareUnsigned));
+            return CompletableFuture.completedFuture(pairs);
         });
     }
 

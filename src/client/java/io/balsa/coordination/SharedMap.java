@@ -233,7 +233,7 @@ public final class SharedMap {
     private Operation<Map<String, String>> scanning() {
         return keys.context().reading(() -> keys.scan(KeyClient.bytes(prefix))).map(pairs -> {
             Map<String, String> entries = new TreeMap<>();
-            pairs.forEach((key, value) -> entries.put(key(key), KeyClient.text(value)));
+            pairs.forEach(pair -> entries.put(key(pair.key()), KeyClient.text(pair.value())));
             return entries;
         });
     }

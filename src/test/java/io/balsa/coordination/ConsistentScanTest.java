@@ -229,12 +229,17 @@ final class ConsistentScanTest {
         store.beforeQuery = own -> IntStream.range(0, writers)
                 .forEach(writer -> own.putTogether(own.index + "v".repeat(16 * 1024), "a", "z"));
 
-        NavigableMap<byte[], byte[]> copy = KeyClient.copy(scan(PerShard.single(store), Purpose.WATCH, Long.MAX_VALUE))
+        List<Listed> copy = KeyClient.copy(scan(PerShard.single(store), Purpose.WATCH, Long.MAX_VALUE))
                 .toCompletableFuture()
                 .join();
 
         assertThat(copy.size()).isEqualTo(KEYS + 2);
-        assertThat(copy.get(bytes("a"))).isEqualTo(copy.get(bytes("z")));
+        assertThat(copy)
+                .map(pair -> text(pair.key()))
+                .isSorted()
+                .startsWith("a")
+                .endsWith("z");
+        assertThat(copy.getFirst().value()).isEqualTo(copy.getLast().value());
     }
 
     /** The pages of the shards are read ahead, so a correction may come before the pair that it replaces. */
@@ -251,12 +256,11 @@ final class ConsistentScanTest {
                     }
                 });
 
-        NavigableMap<byte[], byte[]> copy = KeyClient.copy(scan(stores, Purpose.LIST, Long.MAX_VALUE))
+        List<Listed> copy = KeyClient.copy(scan(stores, Purpose.LIST, Long.MAX_VALUE))
                 .toCompletableFuture()
                 .join();
 
-        assertThat(copy.values().stream().map(ConsistentScanTest::text).distinct())
-                .containsExactly("new");
+        assertThat(copy.stream().map(pair -> text(pair.value())).distinct()).containsExactly("new");
     }
 
     @Test
