@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Comparator;
 
 /**
- * When a follower warms up. The followers take turns, so that a majority never waits for two of them. The next voter
+ * When a follower warms up. The followers take turns, so that two are seldom slow at the same time. The next voter
  * after the leader by name begins, because with equal priorities it is the first candidate.
  */
 final class WarmupTurn {
