@@ -5,7 +5,6 @@ import io.balsa.tls.keys.SecretTrustManager;
 import io.balsa.tls.keys.TlsFiles;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
@@ -32,8 +31,6 @@ final class ConnectFailure extends IOException {
             return known;
         } else if (failure instanceof UnknownHostException) {
             return new ConnectFailure("neither the hosts file nor a name server knows this host");
-        } else if (failure instanceof SocketTimeoutException) {
-            return new ConnectFailure("no answer in time");
         } else if (failure instanceof ConnectException) {
             return new ConnectFailure(failure.getMessage() + "; start the node, or check host and port");
         } else if (failure instanceof SSLException tls) {
@@ -41,6 +38,11 @@ final class ConnectFailure extends IOException {
         }
         return new ConnectFailure(
                 failure instanceof IOException ? String.valueOf(failure.getMessage()) : failure.toString());
+    }
+
+    /** Returns whether the other end has refused the client for good. */
+    static boolean isRefusal(Throwable failure) {
+        return of(failure).refusal.isPresent();
     }
 
     private static ConnectFailure ofTls(SSLException failure) {

@@ -7,7 +7,6 @@ import io.balsa.threads.OwnThreads;
 import io.balsa.threads.TimerThread;
 import io.balsa.threads.Waits;
 import io.balsa.tls.keys.ClientCredentials;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,9 +34,13 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** A tunnel over TCP or TLS, with a thread that connects and reads, and one that writes. */
+/**
+ * A tunnel over TCP or TLS, with a thread that connects and reads, and one that writes.
+ *
+ * <p>Reading an answer takes one system call. After any timeout on the socket, the JDK would need three for each later
+ * read, and a {@code BufferedInputStream} would add a fourth. So a timer limits the wait for the greeting.
+ */
 final class TcpTunnelSocket extends TunnelSocket {
-    private static final int CONNECT_TIMEOUT_MILLIS = 15_000;
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int NONCE_BYTES = 16;
 
@@ -48,6 +51,7 @@ final class TcpTunnelSocket extends TunnelSocket {
     private final ClientCredentials credentials;
     private final Listener listener;
     private final LookUp<HostAddresses> choice;
+    private final Duration greetingTimeout;
     private final Socket socket = new Socket(Proxy.NO_PROXY);
     private final Queue<Frame> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicReference<byte[]> ping = new AtomicReference<>();
@@ -55,22 +59,30 @@ final class TcpTunnelSocket extends TunnelSocket {
     private final AtomicBoolean workRequested = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> allRead = new CompletableFuture<>();
+    private Future<?> greetingTimer = CompletableFuture.completedFuture(null);
     private Future<?> linger = CompletableFuture.completedFuture(null);
     private volatile short closeCode = WebSocket.NORMAL_CLOSURE;
     private volatile boolean closing;
+    private volatile boolean timedOut;
     private volatile Thread writer;
     private volatile long heardAt;
     private volatile Optional<HostAddresses> dialled = Optional.empty();
 
     /**
      * @param choice chooses among the addresses of a host name
+     * @param greetingTimeout how long it may take from connecting until the node's first frame
      */
     TcpTunnelSocket(
-            HttpEndpoint endpoint, ClientCredentials credentials, Listener listener, LookUp<HostAddresses> choice) {
+            HttpEndpoint endpoint,
+            ClientCredentials credentials,
+            Listener listener,
+            LookUp<HostAddresses> choice,
+            Duration greetingTimeout) {
         this.endpoint = endpoint;
         this.credentials = credentials;
         this.listener = listener;
         this.choice = choice;
+        this.greetingTimeout = greetingTimeout;
     }
 
     @Override
@@ -136,6 +148,11 @@ final class TcpTunnelSocket extends TunnelSocket {
         wakeWriter();
     }
 
+    private void timeOut() {
+        timedOut = true;
+        abort();
+    }
+
     @Override
     CompletionStage<Void> ended() {
         return ended;
@@ -153,8 +170,9 @@ final class TcpTunnelSocket extends TunnelSocket {
             ClientCredentials.Shown shown = credentials.current();
             read(connect(shown), shown);
         } catch (IOException | RuntimeException | Error failure) {
-            reason = failure;
+            reason = timedOut && !ConnectFailure.isRefusal(failure) ? new ConnectFailure("no answer in time") : failure;
         }
+        greetingTimer.cancel(false);
         if (writer == null) {
             credentials.recheckFiles();
         } else if (reason instanceof ProtocolException) {
@@ -175,11 +193,11 @@ final class TcpTunnelSocket extends TunnelSocket {
     private InputStream connect(ClientCredentials.Shown shown) throws IOException {
         HostAddresses addresses = choice.of(HostName.bare(endpoint.host()));
         dialled = Optional.of(addresses);
-        socket.connect(new InetSocketAddress(addresses.chosen(), endpoint.port()), CONNECT_TIMEOUT_MILLIS);
+        greetingTimer = TimerThread.after(greetingTimeout, this::timeOut);
+        socket.connect(new InetSocketAddress(addresses.chosen(), endpoint.port()));
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
         Socket line = endpoint.secure() ? encrypted(shown.sockets()) : socket;
-        InputStream in = new BufferedInputStream(line.getInputStream());
+        InputStream in = line.getInputStream();
         SecureRandom random = new SecureRandom();
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
@@ -223,17 +241,13 @@ final class TcpTunnelSocket extends TunnelSocket {
         TunnelReader reader = new TunnelReader(false, receiver);
         byte[] buffer = new byte[BUFFER_BYTES];
         boolean open = true;
-        boolean greeted = false;
         while (open) {
             int length = in.read(buffer);
             heardAt = System.nanoTime();
             open = length >= 0 && reader.read(buffer, length) && !(receiver.denied && isOutdated(shown));
             receiver.denied = false;
-            if (!greeted && !receiver.frames.isEmpty()) {
-                greeted = true;
-                socket.setSoTimeout(0);
-            }
             if (!receiver.frames.isEmpty()) {
+                greetingTimer.cancel(false);
                 listener.onFrames(this, receiver.frames);
                 receiver.frames.clear();
             }

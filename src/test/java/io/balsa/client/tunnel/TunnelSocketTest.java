@@ -25,21 +25,27 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bytes that a client writes to its socket. The test is the other end. */
 final class TunnelSocketTest implements TunnelSocket.Listener {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final BlockingQueue<Frame> received = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Throwable> reasonOfEnd = new CompletableFuture<>();
+    private Duration greetingTimeout = LIMIT;
     private Path token;
     private ClientCredentials credentials;
     private ServerSocket port;
@@ -63,7 +69,9 @@ final class TunnelSocketTest implements TunnelSocket.Listener {
     @AfterEach
     void stop() throws IOException {
         client.close();
-        line.close();
+        if (line != null) {
+            line.close();
+        }
         port.close();
     }
 
@@ -171,11 +179,57 @@ final class TunnelSocketTest implements TunnelSocket.Listener {
         assertCloses("03e8");
     }
 
-    private void connect(String scheme) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void aSilentNodeIsGivenUp(String scheme) {
+        greetingTimeout = Duration.ofMillis(100);
+
+        dial(scheme);
+
+        assertThat(reasonOfEnd)
+                .succeedsWithin(LIMIT, InstanceOfAssertFactories.THROWABLE)
+                .hasMessage("no answer in time");
+        assertThat(client.ended()).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void aRefusalKeepsItsReasonAlthoughItsBodyNeverComes() throws IOException {
+        greetingTimeout = Duration.ofSeconds(3);
+        connect("http");
+        head();
+
+        line.getOutputStream().write("HTTP/1.1 403 Forbidden\r\nContent-Length: 9\r\n\r\n".getBytes(ISO_8859_1));
+
+        assertThat(reasonOfEnd)
+                .succeedsWithin(LIMIT, InstanceOfAssertFactories.THROWABLE)
+                .hasMessageStartingWith("it answers 403");
+    }
+
+    @Test
+    void theTimeoutEndsWithTheGreeting() throws Exception {
+        greetingTimeout = Duration.ofSeconds(3);
+
+        open();
+
+        assertThat(reasonOfEnd)
+                .failsWithin(greetingTimeout.plusMillis(200))
+                .withThrowableOfType(TimeoutException.class);
+        deliver(new Frame.AtWork(2));
+    }
+
+    private void dial(String scheme) {
         HttpEndpoint endpoint = HttpEndpoint.parse(scheme + "://localhost:" + port.getLocalPort());
         client = new TcpTunnelSocket(
-                endpoint, credentials, this, host -> HostAddresses.choose(InetAddress.getAllByName(host), 0, 0));
+                endpoint,
+                credentials,
+                this,
+                host -> HostAddresses.choose(InetAddress.getAllByName(host), 0, 0),
+                greetingTimeout);
         client.open();
+    }
+
+    private void connect(String scheme) throws IOException {
+        dial(scheme);
         line = port.accept();
         line.setSoTimeout((int) LIMIT.toMillis());
         in = new DataInputStream(line.getInputStream());
@@ -230,7 +284,9 @@ final class TunnelSocketTest implements TunnelSocket.Listener {
     }
 
     @Override
-    public void onEnd(TunnelSocket socket, Throwable reason) {}
+    public void onEnd(TunnelSocket socket, Throwable reason) {
+        reasonOfEnd.complete(reason);
+    }
 
     @Override
     public void onWorkRequested() {}
