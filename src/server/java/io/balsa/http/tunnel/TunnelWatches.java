@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * when it closes a watch. Thread-safe.
  */
 final class TunnelWatches {
-    /** The answers to one request before its last one. */
-    static final int MOST_CONTINUED = 32;
+    /** The answers to one request before its last one. A new request costs as much as several answers. */
+    static final int MOST_CONTINUED = 256;
 
     private final SharedQueries queries;
     private final FrameSink outbox;
