@@ -26,6 +26,11 @@ public final class Cold {
     public interface Clients {
         Figures run(Duration time) throws Exception;
 
+        /** Returns the age of the cluster before which these clients stay idle. */
+        default Duration idleUntil() {
+            return Duration.ZERO;
+        }
+
         default void close() throws InterruptedException {}
     }
 
@@ -46,6 +51,7 @@ public final class Cold {
         cluster.leader();
         Duration elected = since(began);
         Clients clients = load.connect(cluster);
+        Thread.sleep(clients.idleUntil().minus(since(began)));
         Duration early = BEGIN.minus(since(began));
         if (early.compareTo(SHORTEST_LOAD) >= 0) {
             clients.run(early);

@@ -11,6 +11,12 @@ import java.util.List;
 
 /** The suites {@code cold_http} and {@code cold_clients}, which start new servers for each turn. */
 public final class ColdSuites {
+    /**
+     * Connecting the watchers can take 50 s. All systems get their first write at this age, because one that connects
+     * sooner would otherwise be measured while its compilers have more left to do.
+     */
+    private static final Duration FIRST_WRITE_TO_WATCHERS = Duration.ofSeconds(60);
+
     private final Plan plan;
 
     public ColdSuites(Plan plan) {
@@ -18,7 +24,7 @@ public final class ColdSuites {
     }
 
     /** A load whose clients have a process of their own. */
-    private record InProcess(Cold.Clients load, Child process) implements Cold.Clients {
+    private record InProcess(Cold.Clients load, Child process, Duration idleUntil) implements Cold.Clients {
         @Override
         public Figures run(Duration time) throws Exception {
             return load.run(time);
@@ -56,17 +62,17 @@ public final class ColdSuites {
     private static Cold.Clients reader(HttpServers cluster) throws Exception {
         Child client = DataSuite.clientOf(cluster);
         client.ask("prepare-get", Duration.ZERO);
-        return new InProcess(time -> DataSuite.measure(cluster, client, "get 1", time), client);
+        return new InProcess(time -> DataSuite.measure(cluster, client, "get 1", time), client, Duration.ZERO);
     }
 
     private static Cold.Clients locker(HttpServers cluster) throws Exception {
         Crowd crowd = new Crowd(cluster, 1);
-        return new InProcess(time -> crowd.lock(1, time), crowd.process());
+        return new InProcess(time -> crowd.lock(1, time), crowd.process(), Duration.ZERO);
     }
 
     private static Cold.Clients watchers(HttpServers cluster) throws Exception {
         Crowd crowd = new Crowd(cluster, ServerSuites.WATCHERS);
         crowd.watch();
-        return new InProcess(crowd::write, crowd.process());
+        return new InProcess(crowd::write, crowd.process(), FIRST_WRITE_TO_WATCHERS);
     }
 }
