@@ -39,7 +39,7 @@ public final class Cold {
             String title, int turns, List<Subject> subjects, Function<Subject, T> create, Load<T> load)
             throws Exception {
         Turns.compare(
-                title + ", seconds 10 to 30 after the start",
+                title + ", cold",
                 turns,
                 subjects.stream().map(create).toList(),
                 row -> turn(create.apply(row.subject()), load));

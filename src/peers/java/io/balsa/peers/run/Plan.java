@@ -30,6 +30,7 @@ public final class Plan {
             description = {
                 "Any of ${COMPLETION-CANDIDATES}; default: library.",
                 "cold_library, cold_http and cold_clients measure seconds 10 to 30 after a start.",
+                "cold_watch measures the first ten seconds of writes to watchers, from second 60.",
                 "data compares reads, scans and large values.",
                 "persistence compares the journal with Pekko's JDBC plug-in on PostgreSQL.",
                 "first_commit measures the CPU time of three new nodes until their first commit.",

@@ -19,6 +19,7 @@ public enum Suite {
     COLD_LIBRARY("jgroups-raft sofajraft"),
     COLD_HTTP("etcd"),
     COLD_CLIENTS("etcd"),
+    COLD_WATCH("etcd"),
     PERSISTENCE("jdbc"),
     FIRST_COMMIT(Timing.of(5, 3, 60), ""),
     SYNCS(Timing.of(1, 15, 10), ""),

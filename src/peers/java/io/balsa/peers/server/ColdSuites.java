@@ -9,7 +9,7 @@ import io.balsa.peers.run.Suite;
 import java.time.Duration;
 import java.util.List;
 
-/** The suites {@code cold_http} and {@code cold_clients}, which start new servers for each turn. */
+/** The suites {@code cold_http}, {@code cold_clients} and {@code cold_watch}, which start new servers for each turn. */
 public final class ColdSuites {
     /**
      * Connecting the watchers can take 50 s. All systems get their first write at this age, because one that connects
@@ -37,7 +37,7 @@ public final class ColdSuites {
     }
 
     public void run() throws Exception {
-        for (Subject subject : plan.subjects(Suite.COLD_HTTP, Suite.COLD_CLIENTS)) {
+        for (Subject subject : plan.subjects(Suite.COLD_HTTP, Suite.COLD_CLIENTS, Suite.COLD_WATCH)) {
             if (Servers.of(subject) instanceof BalsaServers) {
                 subject.prepare();
             }
@@ -50,7 +50,7 @@ public final class ColdSuites {
         }
         compare(Suite.COLD_CLIENTS, "reads, 1 in flight", ColdSuites::reader);
         compare(Suite.COLD_CLIENTS, "acquire and release", ColdSuites::locker);
-        compare(Suite.COLD_CLIENTS, "a write to " + ServerSuites.WATCHERS + " watchers", ColdSuites::watchers);
+        compare(Suite.COLD_WATCH, "a write to " + ServerSuites.WATCHERS + " watchers", ColdSuites::watchers);
     }
 
     private void compare(Suite suite, String title, Cold.Load<HttpServers> load) throws Exception {
