@@ -175,9 +175,9 @@ final class HttpTransport implements Transport {
         }
     }
 
-    /** Handles an event and all tasks, and sends what can be sent. A failure ends the client, as it does an actor. */
-    private synchronized void work(Runnable event) {
-        try {
+    /** Handles an event and all tasks, and sends what can be sent. */
+    private void work(Runnable event) {
+        handle(() -> {
             event.run();
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 task.run();
@@ -185,6 +185,13 @@ final class HttpTransport implements Transport {
             if (!closed) {
                 sendPending(environment.nanos());
             }
+        });
+    }
+
+    /** Runs one step at a time. A failure ends the client, as it does an actor. */
+    private synchronized void handle(Runnable step) {
+        try {
+            step.run();
         } catch (RuntimeException | Error failure) {
             closed = true;
             requestQueue.setClosedReason("the client has failed: " + failure);
@@ -314,16 +321,26 @@ final class HttpTransport implements Transport {
 
     /** Receives the events of the sockets, and answers the dispatcher's questions. */
     private final class Events implements TunnelSocket.Listener, RequestDispatcher.Context {
+        /**
+         * A continued answer only replaces one waiting query with the next, so it leaves nothing to send. Whatever its
+         * receiver requests wakes the client by itself.
+         */
         @Override
         public void onFrames(TunnelSocket socket, List<Frame> frames) {
-            work(() -> {
-                long now = nanos();
-                for (Frame frame : frames) {
-                    if (tunnel.onFrame(socket, frame, now)) {
-                        onAnswer(frame, now);
-                    }
+            if (frames.size() == 1 && frames.getFirst() instanceof Frame.Continued) {
+                handle(() -> receive(socket, frames));
+            } else {
+                work(() -> receive(socket, frames));
+            }
+        }
+
+        private void receive(TunnelSocket socket, List<Frame> frames) {
+            long now = nanos();
+            for (Frame frame : frames) {
+                if (tunnel.onFrame(socket, frame, now)) {
+                    onAnswer(frame, now);
                 }
-            });
+            }
         }
 
         @Override

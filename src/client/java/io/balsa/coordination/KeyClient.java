@@ -121,25 +121,23 @@ final class KeyClient {
      * call, so the query must ask for the changes after an index that the caller knows.
      */
     CompletionStage<Applied> awaitTogether(Context.Group group, KvQuery.ChangesInGeneration query, Duration wait) {
-        Asked open = new Asked(group, ByteBuffer.wrap(query.encode()));
+        byte[] encoded = query.encode();
+        Asked open = new Asked(group, ByteBuffer.wrap(encoded));
         CompletableFuture<Void> first = new CompletableFuture<>();
         CompletionStage<Applied> answer = together.computeIfAbsent(
                 open,
-                absent -> first.thenCompose(
-                                go -> wait.isZero() ? await(group, query, wait) : follow(group, query, wait))
+                absent -> first.thenCompose(go -> wait.isZero()
+                                ? group.keys().await(encoded, wait)
+                                : group.keys().follow(encoded, wait))
                         .whenComplete((applied, failure) -> together.remove(open)));
         first.complete(null); // only now, because an answer at once must find its entry in the map
         return answer;
     }
 
-    private static CompletionStage<Applied> follow(
-            Context.Group group, KvQuery.ChangesInGeneration query, Duration wait) {
-        return group.keys().follow(query.encode(), wait);
-    }
-
     ChangeFeeds feedsOf(Context.Group shard) {
         return feeds.computeIfAbsent(
-                shard, first -> new ChangeFeeds((query, wait) -> follow(shard, query, wait), context.timers()));
+                shard,
+                first -> new ChangeFeeds((query, wait) -> shard.keys().follow(query.encode(), wait), context.timers()));
     }
 
     /**
