@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketImpl;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -70,17 +71,20 @@ public final class MemorySocket extends SocketImpl {
     @Override
     protected InputStream getInputStream() {
         return new InputStream() {
+            private ByteBuffer unread = ByteBuffer.allocate(0);
+
             @Override
             public int read() {
-                throw new UnsupportedOperationException("the client reads through a buffer");
+                throw new UnsupportedOperationException("a Socket reads even one byte into an array");
             }
 
             @Override
             public int read(byte[] buffer, int offset, int length) throws IOException {
                 try {
-                    byte[] piece = toClient.read();
-                    System.arraycopy(piece, 0, buffer, offset, piece.length);
-                    return piece.length == 0 ? -1 : piece.length;
+                    unread = unread.hasRemaining() ? unread : ByteBuffer.wrap(toClient.read());
+                    int count = Math.min(length, unread.remaining());
+                    unread.get(buffer, offset, count);
+                    return count == 0 ? -1 : count;
                 } catch (InterruptedException interrupted) {
                     throw new IOException(interrupted);
                 }
