@@ -305,6 +305,9 @@ final class HttpTransport implements Transport {
     private void endAll() {
         timer.cancel(false);
         CompletionStage<Void> _ = tunnel.close();
+        if (!tasks.isEmpty()) {
+            wakeTimer(); // they have woken the writer, which now ends without running them
+        }
         String reason = requestQueue.closedReason();
         requestQueue.closeInto(dispatcher.sendQueue());
         dispatcher.close(reason);
