@@ -32,9 +32,6 @@ public final class BufferedStore {
     /** One call of a machine cannot be interrupted, so it may exceed the buffer by this much when the disk is full. */
     private static final long MOST_EXCESS = 32 << 20;
 
-    /** No {@link Space} has this key, which would be the length of a name without the name. */
-    private static final byte[] UNUSED_KEY = {(byte) 0xFF};
-
     private final Optional<StoreParts> parts;
 
     /** The trees that the engine does not have yet, oldest first. */
@@ -247,13 +244,13 @@ public final class BufferedStore {
             if (to.isFull()) {
                 throw new StorageFullException("no room for the state on disk");
             }
-            return begun.get() != null && to.attempt(begun.get()::attempt);
+            return begun.get() == null ? Engine.Progress.AWAITS_WRITES : to.attempt(begun.get()::attempt);
         };
     }
 
     /** Gives the next checkpoint a write, by which the engine replaces the list that names keys of its old tables. */
     public void endCompaction() {
-        write(UNUSED_KEY, null);
+        write(Engine.UNUSED_KEY, null);
     }
 
     /** Writes that can be taken back. They all stay on the heap until it is closed, so too many of them fail. */

@@ -21,6 +21,9 @@ public interface Engine extends AutoCloseable {
     /** The value with which {@link #write} removes a key. It is recognized by its identity. */
     byte[] DELETED = new byte[0];
 
+    /** No {@link Space} has this key, which would be the length of a name without the name. It is only ever removed. */
+    byte[] UNUSED_KEY = {(byte) 0xFF};
+
     /** Earlier releases have put this after the name of a checkpoint's folder, until it was complete. */
     String UNFINISHED = ".tmp";
 
@@ -104,12 +107,27 @@ public interface Engine extends AutoCloseable {
     interface Compaction {
 
         /**
-         * Rewrites the tables, which may take long. Any one thread may call this.
+         * Rewrites a limited number of tables, which may take minutes. Any one thread may call this, and must call it
+         * again until it is {@link Progress#DONE}.
          *
-         * @return false if it must be called again later, for instance because an older view is still open
-         * @throws StorageFullException when there is no room for a second copy of the tables
+         * @throws StorageFullException when there is no room for a second copy of the tables that must be rewritten
          */
-        boolean attempt() throws StorageFullException;
+        Progress attempt() throws StorageFullException;
+    }
+
+    /** What an attempt at a {@link Compaction} has achieved, or what it waits for. */
+    enum Progress {
+        DONE,
+        /** Some tables were rewritten. */
+        ADVANCED,
+        /** The engine does not have all earlier writes yet. */
+        AWAITS_WRITES,
+        /** A view from before the compaction is still open. */
+        AWAITS_READER,
+        /** Another engine of this process is rewriting its tables. */
+        AWAITS_TURN,
+        /** The replaced tables are still in use. */
+        AWAITS_DELETION
     }
 
     /** Returns the content after all writes so far. */
@@ -138,8 +156,9 @@ public interface Engine extends AutoCloseable {
     void verify(String folder, List<String> names);
 
     /**
-     * Returns the compaction of all writes so far. After it, one more write and a checkpoint, no file of the engine has
-     * a key or value that these writes have removed or replaced.
+     * Returns the compaction of all writes so far. After it, a removal of the {@link #UNUSED_KEY} and a checkpoint, no
+     * file of the engine has a key or value that these writes have removed or replaced. Only the writing thread may
+     * call this.
      */
     Compaction compaction();
 

@@ -1,79 +1,64 @@
 package io.balsa.rocksdb;
 
+import io.balsa.rocksdb.KeySpans.Span;
 import io.balsa.storage.StorageFullException;
 import io.balsa.store.Engine;
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.HashSet;
+import io.balsa.store.Engine.Progress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
 
 /**
- * Rewrites the tables that may have removed or replaced pairs from the writes up to a sequence number. RocksDB sets the
- * sequence numbers in a table to zero when it has nothing older, so such a table is left as it is.
+ * Removes from the tables what the writes up to a sequence number have removed or replaced. Each attempt rewrites the
+ * tables of one span of the {@link ReplacedKeys}, so the work depends on those keys and not on the size of the state.
  */
 final class RocksCompaction implements Engine.Compaction {
 
     /** The shards of a process take turns, so that their compactions share neither the disk's time nor its room. */
     private static final Semaphore TURN = new Semaphore(1);
 
+    /** One attempt rewrites at most this many tables of the last level, so that it ends within a known time. */
+    private static final int MOST_TABLES = 16;
+
     private final RocksEngine engine;
     private final long sequence;
+    private final KeySpans left = new KeySpans();
+    private final Runnable onRewritten;
 
-    /** The files that were no live tables after the compaction. RocksDB deletes them when no read uses them. */
+    /** The files that were no live tables after the last rewrite. They stay while a read uses them. */
     private Optional<Set<String>> replaced = Optional.empty();
 
-    RocksCompaction(RocksEngine engine, long sequence) {
+    RocksCompaction(RocksEngine engine, long sequence, List<Span> keys, Runnable onRewritten) {
         this.engine = engine;
         this.sequence = sequence;
+        this.onRewritten = onRewritten;
+        keys.forEach(left::add);
     }
 
     @Override
-    public boolean attempt() throws StorageFullException {
-        if (replaced.isEmpty() && !engine.hasViewBefore(sequence) && TURN.tryAcquire()) {
-            try {
-                engine.compact(this::rewrite);
-                replaced = Optional.of(engine.read(this::deadFiles));
-            } finally {
-                TURN.release();
-            }
+    public Progress attempt() throws StorageFullException {
+        if (left.isEmpty()) {
+            return deleteReplaced();
+        } else if (engine.hasViewBefore(sequence)) {
+            return Progress.AWAITS_READER;
+        } else if (!TURN.tryAcquire()) {
+            return Progress.AWAITS_TURN;
         }
-        return replaced.isPresent() && engine.read(this::deadFiles).stream().noneMatch(replaced.get()::contains);
+        try {
+            Span next = left.first(engine.lastLevel(), MOST_TABLES);
+            engine.compact(engine.bytesOfTablesWith(left), rewrite -> rewrite.run(next, sequence));
+            left.removeFirst(next);
+        } finally {
+            TURN.release();
+        }
+        return left.isEmpty() && deleteReplaced() == Progress.DONE ? Progress.DONE : Progress.ADVANCED;
     }
 
-    private Set<String> deadFiles() throws IOException {
-        Set<String> files = new HashSet<>(engine.tableFiles());
-        files.removeAll(engine.tables());
-        return files;
-    }
-
-    /** A table may reach the last level without being rewritten, so a second pass goes over that level. */
-    private void rewrite(RocksDB database, CompactRangeOptions options) throws RocksDBException {
-        options.setExclusiveManualCompaction(false).setAllowWriteStall(true);
-        options.setBottommostLevelCompaction(BottommostLevelCompaction.kSkip);
-        database.compactRange(database.getDefaultColumnFamily(), null, null, options);
-        List<LiveFileMetaData> suspects = database.getLiveFilesMetaData().stream()
-                .filter(table -> table.largestSeqno() > 0 && table.smallestSeqno() <= sequence)
-                .toList();
-        if (!suspects.isEmpty()) {
-            database.compactRange(
-                    database.getDefaultColumnFamily(),
-                    suspects.stream()
-                            .map(LiveFileMetaData::smallestKey)
-                            .min(Arrays::compareUnsigned)
-                            .orElseThrow(),
-                    suspects.stream()
-                            .map(LiveFileMetaData::largestKey)
-                            .max(Arrays::compareUnsigned)
-                            .orElseThrow(),
-                    options.setBottommostLevelCompaction(BottommostLevelCompaction.kForce));
-        }
+    private Progress deleteReplaced() {
+        onRewritten.run();
+        Set<String> kept = engine.deleteUnusedTables();
+        replaced = replaced.or(() -> Optional.of(kept));
+        return kept.stream().anyMatch(replaced.orElseThrow()::contains) ? Progress.AWAITS_DELETION : Progress.DONE;
     }
 }

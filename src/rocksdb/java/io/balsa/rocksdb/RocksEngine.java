@@ -3,6 +3,7 @@ package io.balsa.rocksdb;
 import io.balsa.model.ByteSize;
 import io.balsa.model.EngineReserve;
 import io.balsa.model.OwnerOnly;
+import io.balsa.rocksdb.KeySpans.Span;
 import io.balsa.storage.CorruptionException;
 import io.balsa.storage.Disk;
 import io.balsa.storage.StorageException;
@@ -12,6 +13,7 @@ import io.balsa.store.StoreView.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -44,6 +47,7 @@ final class RocksEngine implements Engine {
     private final ReadWriteLock calls = new ReentrantReadWriteLock();
 
     private RocksDB database;
+    private ReplacedKeys replaced;
 
     /** What each call throws, once the engine is closed. */
     private Optional<RuntimeException> end = Optional.empty();
@@ -58,7 +62,7 @@ final class RocksEngine implements Engine {
 
     /** A compaction with options that the engine owns. */
     interface Rewrite {
-        void run(RocksDB database, CompactRangeOptions options) throws RocksDBException;
+        void run(TableRewrite tables) throws RocksDBException;
     }
 
     /** A call of the library. */
@@ -80,6 +84,7 @@ final class RocksEngine implements Engine {
         try {
             Files.createDirectories(engine.path, OwnerOnly.folder());
             engine.database = RocksDB.open(engine.options.database(), engine.path.toString());
+            engine.replaced = new ReplacedKeys(engine.database);
             return engine;
         } catch (RocksDBException | IOException e) {
             engine.options.close();
@@ -125,9 +130,10 @@ final class RocksEngine implements Engine {
         });
     }
 
-    private static WriteBatch fill(WriteBatch batch, Iterator<Entry> entries) throws RocksDBException {
+    private WriteBatch fill(WriteBatch batch, Iterator<Entry> entries) throws RocksDBException {
         while (entries.hasNext()) {
             Entry entry = entries.next();
+            replaced.note(database, entry);
             if (entry.value() == DELETED) {
                 batch.delete(entry.key());
             } else {
@@ -205,20 +211,45 @@ final class RocksEngine implements Engine {
 
     @Override
     public Compaction compaction() {
-        return new RocksCompaction(this, read(() -> database.getLatestSequenceNumber()));
+        return read(() -> {
+            List<Span> keys = replaced.collect(database);
+            return new RocksCompaction(this, database.getLatestSequenceNumber(), keys, () -> replaced.forget(keys));
+        });
     }
 
     boolean hasViewBefore(long sequence) {
         return read(() -> views.stream().anyMatch(view -> view.isBefore(sequence)));
     }
 
-    List<String> tableFiles() throws IOException {
-        return disk.list(folder).stream().filter(name -> name.endsWith(TABLE)).toList();
+    List<Span> lastLevel() {
+        return read(() -> TableRewrite.lastLevel(database));
     }
 
-    /** The last snapshot keeps the old tables, so the new ones need room of their own. */
-    void compact(Rewrite rewrite) throws StorageFullException {
-        long needed = stats().tableBytes() + reserve();
+    long bytesOfTablesWith(KeySpans keys) {
+        return read(() -> database.getLiveFilesMetaData().stream()
+                .filter(table -> keys.overlaps(Span.of(table)))
+                .mapToLong(LiveFileMetaData::size)
+                .sum());
+    }
+
+    /**
+     * Deletes the files that are no live tables, and returns those that are still in use. When the last user of a table
+     * is a read of one key, RocksDB by itself deletes it only after its next flush or compaction, which may never come.
+     */
+    Set<String> deleteUnusedTables() {
+        return read(() -> {
+            database.disableFileDeletions();
+            database.enableFileDeletions(); // looks for all unused files
+            Set<String> files = new HashSet<>(disk.list(folder));
+            files.removeIf(name -> !name.endsWith(TABLE));
+            files.removeAll(tables());
+            return files;
+        });
+    }
+
+    /** @param bytes of the tables to rewrite; the last snapshot keeps them, so the new ones need room of their own */
+    void compact(long bytes, Rewrite rewrite) throws StorageFullException {
+        long needed = bytes + reserve();
         if (halted || read(disk::room) < needed) {
             throw new StorageFullException(
                     "rewriting the state on disk needs " + ByteSize.rounded(needed) + " of free space");
@@ -232,7 +263,7 @@ final class RocksEngine implements Engine {
     private boolean runCancellable(Rewrite rewrite, CompactRangeOptions cancellable) throws RocksDBException {
         setCompacting(Optional.of(cancellable));
         try {
-            rewrite.run(database, cancellable);
+            rewrite.run(new TableRewrite(database, options.database(), cancellable));
             return true;
         } catch (RocksDBException e) {
             if (cancellable.canceled()) {
@@ -358,7 +389,7 @@ final class RocksEngine implements Engine {
         }
     }
 
-    Set<String> tables() {
+    private Set<String> tables() {
         return Checkpoints.tablesOf(database.getLiveFilesMetaData()).keySet();
     }
 

@@ -46,6 +46,7 @@ final class RocksOptions implements AutoCloseable {
     RocksOptions(long memoryBytes, RocksMemory memory) {
         this.memoryBytes = memoryBytes;
         long buffer = Math.min(memoryBytes / 8, 128 * MIB);
+        long table = Math.min(buffer, 64 * MIB);
         this.memory = memory;
         this.database = withNamedOptions()
                 .setCreateIfMissing(true)
@@ -54,8 +55,9 @@ final class RocksOptions implements AutoCloseable {
                 .setMaxWriteBufferNumber(3)
                 .setMemtableWholeKeyFiltering(true) // each put reads the old value, which is seldom in a write buffer
                 .setMemtablePrefixBloomSizeRatio(0.02)
-                .setTargetFileSizeBase(Math.min(2 * buffer, 64 * MIB))
-                .setMaxBytesForLevelBase(8 * buffer)
+                .setTargetFileSizeBase(table) // a purge rewrites a table for one removed key
+                .setMaxBytesForLevelBase(buffer) // and the first level, where it cuts new tables into pieces
+                .setMaxCompactionBytes(25 * table) // RocksDB's default, to which a purge returns
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setMaxBackgroundJobs(2)
                 .setBytesPerSync(MIB) // a large sync would make those of the Raft log wait

@@ -78,12 +78,12 @@ public abstract class EngineContract {
         disk().clear("store/checkpoint");
 
         Engine.Compaction compaction = engine.compaction();
-        boolean isDone = compaction.attempt();
+        boolean isDone = compaction.attempt() == Engine.Progress.DONE;
         assertThat(older.find(other)).isEqualTo(value);
         older.close();
-        assertThat(isDone || compaction.attempt()).isTrue();
+        assertThat(isDone || compaction.attempt() == Engine.Progress.DONE).isTrue();
         engine.write(
-                List.of(new StoreView.Entry(new byte[] {-1}, Engine.DELETED)).iterator());
+                List.of(new StoreView.Entry(Engine.UNUSED_KEY, Engine.DELETED)).iterator());
         engine.checkpoint("store/checkpoint");
 
         assertThat(List.of(filesWith(key), filesWith(value)))

@@ -29,14 +29,12 @@ import io.balsa.store.FrozenStore;
 import io.balsa.store.Space;
 import io.balsa.store.StoreParts;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -64,8 +62,6 @@ public final class StoreHost {
 
     /** Why the state is not {@link #isUsable usable}, for operators. */
     public static final String UNUSABLE = "the state on disk is damaged, or waits for room; run client.sh diagnose";
-
-    private static final Duration COMPACTION_PAUSE = Duration.ofMillis(50);
 
     private final ApplierParts parts;
     private final Settings.Store settings;
@@ -345,7 +341,7 @@ public final class StoreHost {
     }
 
     /**
-     * Removes what has been deleted or overwritten so far from the engine, in the background.
+     * Removes what has been deleted or overwritten so far from the engine, in the background. Every wait has a limit.
      *
      * @param then gets the obstacle, if there was one, on the applier's thread
      */
@@ -360,16 +356,9 @@ public final class StoreHost {
     }
 
     private void attempt(Engine.Compaction compaction, Consumer<Optional<String>> then) {
-        context.inBackground(() -> {
-            try {
-                return compaction.attempt()
-                        ? () -> endCompaction(then)
-                        : () -> context.timers()
-                                .startSingleTimer(new Task(() -> attempt(compaction, then)), COMPACTION_PAUSE);
-            } catch (StorageFullException | CorruptionException | StorageException | CancellationException e) {
-                return () -> then.accept(Optional.of(e.getMessage())); // poll deals with a failure of the engine
-            }
-        });
+        Consumer<Optional<String>> onEnd =
+                obstacle -> obstacle.ifPresentOrElse(_ -> then.accept(obstacle), () -> endCompaction(then));
+        new StoreCompaction(context, compaction, onEnd).start();
     }
 
     private void endCompaction(Consumer<Optional<String>> then) {

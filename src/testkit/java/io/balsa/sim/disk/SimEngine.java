@@ -302,7 +302,7 @@ public final class SimEngine implements Engine {
     public Compaction compaction() {
         return () -> {
             change(this::compactAll);
-            return true;
+            return Progress.DONE;
         };
     }
 
