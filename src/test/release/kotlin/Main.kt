@@ -10,8 +10,15 @@ import io.balsa.typed.Query
 import io.balsa.typed.TypedClient
 import io.balsa.typed.TypedMachine
 
+sealed interface Outcome
+
+data object Paid : Outcome
+
 @JvmRecord
-data class Withdraw(val account: String, val amount: Long) : Command<Boolean>
+data class Lacks(val amount: Long) : Outcome
+
+@JvmRecord
+data class Withdraw(val account: String, val amount: Long) : Command<Outcome>
 
 @JvmRecord
 data class Balance(val account: String) : Query<Long>
@@ -26,10 +33,10 @@ class Bank : TypedMachine<Accounts>() {
         .onCommand(Withdraw::class.java) { state, request -> withdraw(state, request) }
         .onQuery(Balance::class.java) { state, query -> state.balances[query.account] ?: 0L }
 
-    private fun withdraw(state: Accounts, request: Withdraw): Effect<Accounts, Boolean> {
+    private fun withdraw(state: Accounts, request: Withdraw): Effect<Accounts, Outcome> {
         val left = (state.balances[request.account] ?: 0L) - request.amount
         val next = Accounts(state.balances + (request.account to left))
-        return if (left < 0) Effect.reply(false) else Effect.persist(next).thenReply(true)
+        return if (left < 0) Effect.reply(Lacks(-left)) else Effect.persist(next).thenReply(Paid)
     }
 }
 
@@ -37,7 +44,7 @@ class Bank : TypedMachine<Accounts>() {
 fun main() {
     Raft.start(ConfigFactory.load(), NamedMachines.of(KeyValueMachine()).with("bank", Bank())).use { raft ->
         val bank = TypedClient.of(raft.machine("bank"))
-        val paid = bank.submit(Withdraw("ann", 1)).toCompletableFuture().join()
+        val paid = bank.submit(Withdraw("ann", 1)).toCompletableFuture().join() === Paid
         val left = bank.read(Balance("ann")).toCompletableFuture().join()
         val visit = Coordination.of(raft).use { it.counter("visits").increment() }
         println("paid $paid, ann has $left, visit $visit")

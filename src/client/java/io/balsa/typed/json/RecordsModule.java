@@ -23,6 +23,7 @@ final class RecordsModule extends SimpleModule {
         context.appendAnnotationIntrospector(new SealedTypes());
         context.addSerializers(new SortedCollections(mapper));
         context.addDeserializers(new UnmodifiableCollections());
+        context.addValueInstantiators(new Singletons());
         JsonKeys keys = new JsonKeys(mapper);
         context.addKeySerializers(keys);
         context.addKeyDeserializers(keys);

@@ -136,7 +136,8 @@ final class Samples {
         } else if (type.isContainerType() || type.isReferenceType()) {
             return container(type, depth);
         }
-        return created(type, depth);
+        Optional<Object> singleton = Singletons.instanceOf(raw);
+        return singleton.isPresent() ? singleton.get() : created(type, depth);
     }
 
     private Object leaf(JavaType type, int depth) throws NoSampleException {

@@ -121,7 +121,7 @@ public final class TypeCheck {
         if (exact) {
             checkAnnotations(type, path);
         }
-        if (isGuessed(type, path) && !raw.isRecord() && !SealedTypes.isSealedInterface(raw) && !hasCreator(raw)) {
+        if (isGuessed(type, path) && !raw.isRecord() && !SealedTypes.isSealedInterface(raw) && !canCreate(raw)) {
             throw rejected(
                     type, path, "is unknown: declare a record or a sealed interface, or give Codecs.jackson a module");
         }
@@ -207,8 +207,8 @@ public final class TypeCheck {
         }
     }
 
-    private static boolean hasCreator(Class<?> type) {
-        return Classes.creatorOf(type).isPresent();
+    private static boolean canCreate(Class<?> type) {
+        return Classes.creatorOf(type).isPresent() || Singletons.isSingleton(type);
     }
 
     private static IllegalArgumentException rejected(JavaType type, String path, String why) {

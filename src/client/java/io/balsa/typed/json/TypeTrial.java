@@ -134,7 +134,8 @@ public final class TypeTrial {
         JsonForms.of(type, view, mapper).ifPresent(forms::add);
         view.written().stream().filter(view::reads).forEach(field -> visit(field.getType(), path + "." + name(field)));
         view.value().filter(value -> !raw.isEnum() && !value.isJavaLangObject()).ifPresent(value -> visit(value, path));
-        checksEachValue |= !Classes.isOfJdk(raw) && !raw.isEnum() && !(raw.isRecord() && view.isWrittenAsBean());
+        boolean isPlain = (raw.isRecord() || Singletons.isSingleton(raw)) && view.isWrittenAsBean();
+        checksEachValue |= !Classes.isOfJdk(raw) && !raw.isEnum() && !isPlain;
         return view.lossOfTime(type).or(() -> changesByIntent ? Optional.empty() : flawOfClass(type, view));
     }
 
