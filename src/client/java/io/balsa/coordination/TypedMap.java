@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.typed.Codec;
 import io.balsa.typed.CodecTrials;
+import io.balsa.typed.SharedValues;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,9 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * A {@link SharedMap} whose values are records of the program; see {@link SharedMap#as(Class)}. Each method behaves
@@ -26,6 +27,11 @@ import java.util.function.Predicate;
  * <p>A read fails with an {@link IllegalStateException} that names the key when a stored string cannot be decoded. A
  * watch logs that exception instead of the change. A write throws an {@link IllegalArgumentException} when its value
  * would decode to a different value.
+ *
+ * <p>Several releases of a program may share a map. A read leaves out the fields that it does not know, and gives null,
+ * an empty {@code Optional} or 0 for missing ones. It fails if a value both has an unknown field and lacks a primitive
+ * one, which may have been renamed. Only the methods that take an expected value keep unknown fields; all other writes
+ * overwrite the whole value.
  *
  * @param <V> the type of the values
  */
@@ -110,29 +116,31 @@ public final class TypedMap<V> {
      * Replaces a value if it equals the expected one. It reads the stored text first, because another program may have
      * written the same value with different whitespace or more fields.
      *
+     * <p>It keeps the unknown fields of the value itself, and of each nested object that it leaves unchanged in its
+     * field, under its key, or in its list or set. It keeps none for a codec of your own.
+     *
      * <p>The new value <b>never expires</b>, even if the old one would have expired; see {@link SharedMap#replace}.
+     *
+     * @throws IllegalStateException when it would lose a part of the stored value, which then stays as it is
      */
     public boolean replace(String key, V expected, V value) {
-        String text = encode(value);
-        return ifMeaning(key, expected, found -> texts.replace(key, found, text));
+        return ifMeaning(key, expected, value, (found, text) -> texts.replace(key, found, text));
     }
 
     public CompletionStage<Boolean> replaceAsync(String key, V expected, V value) {
-        String text = encode(value);
-        return ifMeaningAsync(key, expected, found -> texts.replaceAsync(key, found, text));
+        return ifMeaningAsync(key, expected, value, (found, text) -> texts.replaceAsync(key, found, text));
     }
 
     /** Like {@link #replace}, but the new value expires when the old one would have. */
     public boolean replaceKeepingExpiry(String key, V expected, V value) {
-        String text = encode(value);
-        return ifMeaning(key, expected, found -> texts.replaceKeepingExpiry(key, found, text));
+        return ifMeaning(key, expected, value, (found, text) -> texts.replaceKeepingExpiry(key, found, text));
     }
 
     public CompletionStage<Boolean> replaceKeepingExpiryAsync(String key, V expected, V value) {
-        String text = encode(value);
-        return ifMeaningAsync(key, expected, found -> texts.replaceKeepingExpiryAsync(key, found, text));
+        return ifMeaningAsync(key, expected, value, (found, text) -> texts.replaceKeepingExpiryAsync(key, found, text));
     }
 
+    /** Overwrites a value, as {@link #put} does, if the key has one. The new value keeps the old expiry. */
     public boolean replaceKeepingExpiry(String key, V value) {
         return texts.replaceKeepingExpiry(key, encode(value));
     }
@@ -165,23 +173,38 @@ public final class TypedMap<V> {
         return texts.watchAllAsync(decoding(listener));
     }
 
-    /** Passes the stored text to {@code replacement} if it means the expected value. */
-    private boolean ifMeaning(String key, V expected, Function<String, Boolean> replacement) {
-        return texts.get(key).filter(meaning(key, expected)).map(replacement).orElse(false);
+    /** Passes the stored text and its replacement to {@code write}, if that text means the expected value. */
+    private boolean ifMeaning(String key, V expected, V value, BiFunction<String, String, Boolean> write) {
+        Function<String, Optional<Boolean>> replacing = replacing(key, expected, value, write);
+        return texts.get(key).flatMap(replacing).orElse(false);
     }
 
     private CompletionStage<Boolean> ifMeaningAsync(
-            String key, V expected, Function<String, CompletionStage<Boolean>> replacement) {
-        Predicate<String> asExpected = meaning(key, expected);
+            String key, V expected, V value, BiFunction<String, String, CompletionStage<Boolean>> write) {
+        Function<String, Optional<CompletionStage<Boolean>>> replacing = replacing(key, expected, value, write);
         return texts.getAsync(key)
-                .thenCompose(stored -> stored.filter(asExpected)
-                        .map(replacement)
-                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
+                .thenCompose(
+                        stored -> stored.flatMap(replacing).orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
-    private Predicate<String> meaning(String key, V expected) {
-        String wanted = textOf(expected);
-        return found -> textOf(decode(key, found)).equals(wanted);
+    private <R> Function<String, Optional<R>> replacing(
+            String key, V expected, V value, BiFunction<String, String, R> write) {
+        String next = encode(value);
+        String known = textOf(expected);
+        return found -> textOf(decode(key, found)).equals(known)
+                ? Optional.of(write.apply(found, replacement(key, found, known, next)))
+                : Optional.empty();
+    }
+
+    private String replacement(String key, String found, String known, String next) {
+        try {
+            return SharedValues.replacement(codec, found, known, next);
+        } catch (IOException loss) {
+            throw new IllegalStateException(
+                    "the value of the key \"" + key + "\" was not replaced, because " + loss.getMessage()
+                            + ": replace it with a release that knows all of it, or overwrite it with put",
+                    loss);
+        }
     }
 
     private Consumer<SharedMap.Change> decoding(Consumer<Change<V>> listener) {
@@ -222,11 +245,15 @@ public final class TypedMap<V> {
 
     private V decode(String key, String text) {
         try {
-            return Optional.ofNullable(codec.read(new ByteArrayInputStream(KeyClient.bytes(text))))
+            return Optional.ofNullable(
+                            SharedValues.checked(codec).read(new ByteArrayInputStream(KeyClient.bytes(text))))
                     .orElseThrow(() -> new IOException("it is null"));
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "the value of the key \"" + key + "\" is not of this map's type: replace it, or remove it", e);
+                    "the value of the key \"" + key + "\" is not of this map's type ("
+                            + String.valueOf(e.getMessage()).lines().findFirst().orElse("")
+                            + "): change the type, overwrite the value with put, or remove it",
+                    e);
         }
     }
 }

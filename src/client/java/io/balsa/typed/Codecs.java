@@ -13,7 +13,11 @@ public interface Codecs {
         REQUEST,
         /** A state, or a value of a table. An unknown or missing field is an error: other code has written it. */
         STATE,
-        /** A reply, or a value in a map. Unknown fields are left out, because a newer program may have added them. */
+        /**
+         * A reply, an event for a reader, or a value in a map. Unknown fields are left out, because a newer program may
+         * have added them. With {@link #jackson()}, Balsa's clients also refuse a value that both has an unknown field
+         * and lacks a primitive one. The codec itself does not, so that a handler that calls it replays as before.
+         */
         VALUE
     }
 
@@ -29,9 +33,10 @@ public interface Codecs {
      * Returns the default codecs, which write JSON with sorted fields, maps and sets.
      *
      * <p>They know records, sealed interfaces of records, enums, texts, numbers, arrays, {@code UUID}, {@code
-     * Optional}, the types of {@code java.time}, and {@code List}, {@code Set} and {@code Map} of all these. The
-     * collections that they read are unmodifiable. Of Jackson's annotations, requests and states may have {@code
-     * JsonProperty}, {@code JsonAlias}, {@code JsonCreator} and {@code JsonValue}.
+     * Optional}, the types of {@code java.time}, a Kotlin {@code object} without a {@code var}, and {@code List},
+     * {@code Set} and {@code Map} of all these. The collections that they read are unmodifiable. Of Jackson's
+     * annotations, requests and states may have {@code JsonProperty}, {@code JsonAlias}, {@code JsonCreator} and {@code
+     * JsonValue}.
      *
      * <p>A helper {@code isX()} or {@code getX()} of a class with a {@code JsonCreator} counts as a field. A {@code
      * JsonNode} is judged by its JSON text, so 19.90 comes back as the double 19.9. A null in place of an {@code

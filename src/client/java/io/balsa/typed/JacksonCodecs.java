@@ -13,6 +13,7 @@ import io.balsa.typed.json.NameLookup;
 import io.balsa.typed.json.SurrogateEscapes;
 import io.balsa.typed.json.TypeCheck;
 import io.balsa.typed.json.TypeTrial;
+import io.balsa.typed.json.ValueReader;
 import io.balsa.typed.json.Verdict;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -34,12 +35,15 @@ final class JacksonCodecs implements Codecs {
     private final ObjectMapper requests;
     private final ObjectMapper others;
     private final Supplier<ObjectMapper> foreignRequests;
+    private final Supplier<ObjectMapper> values;
+    private final Supplier<ObjectMapper> missingPrimitives;
     private final Map<Key, Json<?>> checked = new ConcurrentHashMap<>();
 
     private record Key(Type type, Use use) {}
 
-    /** The other readers of a request. */
-    private record Variants(Map<NameLookup, ObjectReader> byLookup, Supplier<ObjectReader> foreign) {}
+    /** The other readers of a request, and the one with which a client reads a value. */
+    record Variants(
+            Map<NameLookup, ObjectReader> byLookup, Supplier<ObjectReader> foreign, Supplier<ValueReader> values) {}
 
     /** Reads characters, because Jackson's parser of bytes rejects some keys that its writer writes. */
     record Json<T>(ObjectWriter writer, ObjectReader reader, Use use, Supplier<Verdict> verdict, Variants variants)
@@ -76,6 +80,8 @@ final class JacksonCodecs implements Codecs {
         this.requests = Mappers.forRequests(modules);
         this.others = Mappers.forStatesAndValues(modules);
         this.foreignRequests = once(() -> Mappers.forForeignRequests(modules));
+        this.values = once(() -> Mappers.forValues(modules));
+        this.missingPrimitives = once(() -> Mappers.forMissingPrimitives(modules));
     }
 
     @Override
@@ -107,12 +113,14 @@ final class JacksonCodecs implements Codecs {
         for (NameLookup lookup : NameLookup.values()) {
             byLookup.put(lookup, reader.withAttribute(NameLookup.class, lookup));
         }
+        JavaType type = reader.getValueType();
         return new Variants(
                 byLookup,
-                once(() -> foreignRequests
-                        .get()
-                        .readerFor(reader.getValueType())
-                        .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)));
+                once(() ->
+                        foreignRequests.get().readerFor(type).with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)),
+                once(() -> new ValueReader(
+                        values.get().readerFor(type),
+                        once(() -> missingPrimitives.get().readerFor(type)))));
     }
 
     /** A trial calls the program's constructors, so it holds no lock. Two threads may both run it. */

@@ -78,12 +78,17 @@ final class RecordFormats {
 
     /** @throws IOException when the bytes are none of these records */
     Object decode(byte[] bytes) throws IOException {
+        return formatIn(bytes).decode(bytes);
+    }
+
+    /** @throws IOException when the bytes have the name of none of these records */
+    RequestFormat<Object, Void> formatIn(byte[] bytes) throws IOException {
         String name = RequestFormat.nameIn(bytes);
         Known known = byName.get(name);
         if (known == null) {
             throw new IOException("it is a " + name + ", and only " + byName.keySet() + " are known");
         }
-        return known.format().decode(bytes);
+        return known.format();
     }
 
     /**

@@ -178,6 +178,11 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         return CodecTrials.verdictOn(requests).hasDates();
     }
 
+    /** Does {@link #decode(byte[])} for the reader of an event, which may be another release of the program. */
+    Q decodeInClient(byte[] event) throws IOException {
+        return decode(SharedValues.checked(requests), event);
+    }
+
     private Q decode(Codec<Q> codec, byte[] request) throws IOException {
         Q decoded = read(codec, request, recordIn(request));
         if (decoded == null) {
@@ -202,7 +207,7 @@ record RequestFormat<Q, R>(String name, Codec<Q> requests, Optional<Codec<R>> re
         if (reply.length == 0 || reply[0] != REPLY) {
             throw new IOException("it is not the reply of a TypedMachine");
         }
-        return replies.isPresent() ? read(replies.get(), reply, 1) : null;
+        return replies.isPresent() ? read(SharedValues.checked(replies.get()), reply, 1) : null;
     }
 
     private static <T> byte[] write(Codec<T> codec, T value, ByteArrayOutputStream out) {

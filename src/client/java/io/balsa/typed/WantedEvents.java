@@ -48,6 +48,8 @@ final class WantedEvents<E> {
      */
     Optional<E> decode(byte[] event) throws IOException {
         onRead.accept(event.length);
-        return includes(event) ? Optional.of(type.cast(formats.decode(event))) : Optional.empty();
+        return includes(event)
+                ? Optional.of(type.cast(formats.formatIn(event).decodeInClient(event)))
+                : Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static io.balsa.it.fixture.Waiting.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -34,6 +35,12 @@ final class TypedMapTest {
     private static final User BOB = new User("Bob", Set.of());
 
     record User(String name, Set<String> roles) {}
+
+    record Customer(String name, Set<String> roles, long credit) {}
+
+    record Renamed(String name, Set<String> roles, long balance) {}
+
+    record Team(User owner) {}
 
     @AutoClose
     private Coordination shared;
@@ -103,6 +110,41 @@ final class TypedMapTest {
                 .isFalse();
         assertThat(users.replaceAsync("ann", BOB, ANN).toCompletableFuture().join())
                 .isTrue();
+    }
+
+    @Test
+    void eachComparingReplacementKeepsTheFieldsOfANewerReleaseAndPutDoesNot() {
+        TypedMap<Customer> newer = texts.as(Customer.class);
+        newer.put("ann", new Customer(ANN.name(), ANN.roles(), 500));
+
+        assertThat(users.replace("ann", ANN, BOB)).isTrue();
+        assertThat(join(users.replaceAsync("ann", BOB, ANN))).isTrue();
+        assertThat(users.replaceKeepingExpiry("ann", ANN, BOB)).isTrue();
+        assertThat(join(users.replaceKeepingExpiryAsync("ann", BOB, BOB))).isTrue();
+        assertThat(newer.get("ann")).contains(new Customer("Bob", Set.of(), 500));
+
+        users.put("ann", BOB);
+        assertThat(newer.get("ann")).contains(new Customer("Bob", Set.of(), 0));
+    }
+
+    @Test
+    void aReplacementThatWouldLoseAFieldChangesNothing() {
+        String stored = "{\"owner\":{\"credit\":500,\"name\":\"Bob\",\"roles\":[]}}";
+        texts.put("red", stored);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> texts.as(Team.class).replace("red", new Team(BOB), new Team(ANN)))
+                .withMessageContainingAll("\"red\" was not replaced", "User.credit");
+        assertThat(texts.get("red")).contains(stored);
+    }
+
+    @Test
+    void aRenamedNumberIsNamedAndNotReadAsZero() {
+        texts.as(Customer.class).put("ann", new Customer("Ann", Set.of(), 500));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> texts.as(Renamed.class).get("ann"))
+                .withMessageContainingAll("\"ann\"", "lacks Renamed.balance", "unknown Renamed.credit");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.balsa.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -9,6 +10,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -21,8 +23,10 @@ import com.fasterxml.jackson.databind.cfg.ContextAttributes;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.std.NumberDeserializers;
 import com.fasterxml.jackson.databind.introspect.AccessorNamingStrategy;
+import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
 import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
@@ -78,6 +82,24 @@ public final class Mappers {
         return mapper.registerModule(new SimpleModule().setDeserializerModifier(new ComputedFields(mapper)));
     }
 
+    /** Does {@link #forStatesAndValues}, and reports the unknown fields even of a class that ignores them. */
+    public static ObjectMapper forValues(List<Module> modules) {
+        ObjectMapper mapper = forStatesAndValues(modules);
+        return mapper.setAnnotationIntrospector(
+                new NoneIgnoresUnknown(mapper.getDeserializationConfig().getAnnotationIntrospector()));
+    }
+
+    /** Does {@link #forStatesAndValues} for the search of {@link MissingPrimitives}. */
+    public static ObjectMapper forMissingPrimitives(List<Module> modules) {
+        return forStatesAndValues(modules)
+                .registerModule(MissingPrimitives.module())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+
+    static ObjectMapper forTrees() {
+        return new ObjectMapper(factory(Integer.MAX_VALUE, Integer.MAX_VALUE));
+    }
+
     private static ObjectMapper create(int depth, int digits, List<Module> modules) {
         JsonMapper mapper = JsonMapper.builder(factory(depth, digits))
                 .addModules(new Jdk8Module(), new JavaTimeModule(), NamedValues.module())
@@ -127,6 +149,20 @@ public final class Mappers {
         @Override
         public Validity validateBaseType(MapperConfig<?> config, JavaType base) {
             return Validity.DENIED;
+        }
+    }
+
+    private static final class NoneIgnoresUnknown extends AnnotationIntrospectorPair {
+        private static final long serialVersionUID = 1L;
+
+        NoneIgnoresUnknown(AnnotationIntrospector all) {
+            super(all, AnnotationIntrospector.nopInstance());
+        }
+
+        @Override
+        public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+            JsonIgnoreProperties.Value ignored = super.findPropertyIgnoralByName(config, annotated);
+            return ignored == null ? null : ignored.withoutIgnoreUnknown();
         }
     }
 
