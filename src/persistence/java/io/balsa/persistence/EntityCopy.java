@@ -42,10 +42,12 @@ final class EntityCopy implements OtherJournal.Parts {
     }
 
     void from(OtherJournal other) {
-        other.read(id, this);
+        other.read(id, other.tagging(this));
         sendEvents();
         String digest = original.text();
-        if (!digest.equals(digestOfCopy())) {
+        EntityDigest copy = new EntityDigest();
+        readBack(client, snapshots, id, copy);
+        if (!digest.equals(copy.text())) {
             throw new IllegalStateException("the copy differs from the original, so one of them has changed since an"
                     + " earlier attempt: stop all entities, discard the import, and run it again");
         }
@@ -94,28 +96,27 @@ final class EntityCopy implements OtherJournal.Parts {
         }
     }
 
-    private String digestOfCopy() {
-        EntityDigest copy = new EntityDigest();
+    /** Reads an entity from Balsa, even while the journal is closed. */
+    static void readBack(JournalClient client, Snapshots snapshots, String id, OtherJournal.Parts to) {
         Entries page = null;
         for (long after = 0; page == null || after < page.newest(); after = page.reached()) {
-            page = readBack(Kind.EVENTS, after);
-            page.items().forEach(copy::event);
+            page = entries(client, Kind.EVENTS, id, after);
+            page.items().forEach(to::event);
         }
-        copy.event(new Stored(0, Entry.deletion(id, page.newest(), 0)));
-        for (Optional<Found> next = snapshotThrough(Long.MAX_VALUE); next.isPresent(); ) {
+        to.event(new Stored(0, Entry.deletion(id, page.newest(), 0)));
+        for (Optional<Found> next = snapshotThrough(client, id, Long.MAX_VALUE); next.isPresent(); ) {
             Header header = next.get().saved().header();
-            copy.snapshot(header, join(snapshots.download(next.get())));
-            next = snapshotThrough(header.sequenceNr() - 1);
+            to.snapshot(header, join(snapshots.download(next.get())));
+            next = snapshotThrough(client, id, header.sequenceNr() - 1);
         }
-        readBack(Kind.STATES, 0).items().forEach(copy::state);
-        return copy.text();
+        entries(client, Kind.STATES, id, 0).items().forEach(to::state);
     }
 
-    private Entries readBack(Kind kind, long after) {
+    private static Entries entries(JournalClient client, Kind kind, String id, long after) {
         return join(client.read(new ReadBack(new ReadEntity(kind, id, after, Long.MAX_VALUE))));
     }
 
-    private Optional<Found> snapshotThrough(long number) {
+    private static Optional<Found> snapshotThrough(JournalClient client, String id, long number) {
         return join(client.read(new FindSnapshot(Criteria.through(id, number))));
     }
 }

@@ -51,7 +51,7 @@ final class EntityDigest implements OtherJournal.Parts {
         return Base64.getEncoder().encodeToString(out.getMessageDigest().digest());
     }
 
-    private <T> void add(Class<T> type, T value) {
+    <T> void add(Class<T> type, T value) {
         try {
             JournalMachine.CODECS.<T>of(type, Codecs.Use.STATE).write(value, out);
         } catch (IOException e) {

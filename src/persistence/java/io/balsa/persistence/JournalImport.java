@@ -1,6 +1,7 @@
 package io.balsa.persistence;
 
 import com.typesafe.config.Config;
+import io.balsa.persistence.SnapshotCoverage.Store;
 import io.balsa.persistence.machine.ImportRequests.DiscardImport;
 import java.util.Optional;
 import java.util.Set;
@@ -17,8 +18,8 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Copies another journal into Balsa. No entity of it may run meanwhile. The import logs its progress, and ends by
- * comparing both journals. After a failure, call it again: it continues where it has stopped. Until the first import
- * into a journal has succeeded, the journal refuses entities and queries.
+ * comparing Balsa's copy with what the other plug-in reads. After a failure, call it again: it continues where it has
+ * stopped. Until the first import into a journal has succeeded, the journal refuses entities and queries.
  *
  * <p>A later import adds the entities that are new. It fails for an entity that has a history of its own in Balsa, or
  * that has changed in the other journal since it was copied.
@@ -32,6 +33,9 @@ public final class JournalImport {
      * all snapshots, and the durable states. The first import into a journal keeps all offsets, so projections continue
      * with those that they have stored.
      *
+     * <p>It fails if the snapshots that replace deleted events seem to be in another store. Then name the store with
+     * {@link #run}.
+     *
      * @return the offset after which new events follow
      */
     public static CompletionStage<Offset> fromJdbc(ClassicActorSystemProvider system) {
@@ -40,17 +44,19 @@ public final class JournalImport {
         return start(
                 classic,
                 () -> new JdbcJournal(
-                        classic, section(config, "jdbc-journal"), Optional.of(section(config, "jdbc-snapshot-store"))));
+                        classic, section(config, "jdbc-journal"), Optional.of(section(config, "jdbc-snapshot-store"))),
+                Store.ASSUMED);
     }
 
     /**
-     * Copies the journal behind a read journal. For the JDBC plug-in, this does what {@link #fromJdbc} does. Of any
+     * Copies the journal behind a read journal. For the JDBC plug-in, this copies what {@link #fromJdbc} does. Of any
      * other, it copies the events with their manifests and the highest sequence number of each entity that the read
      * journal lists, and its newest snapshot. These events get new offsets, and keep their order only within an entity.
      *
      * @param readJournal the id of the other read journal. Its setting {@code write-plugin} names the journal; without
      *     that, the journal is the section {@code journal} beside it
-     * @param snapshotStore the id of the other snapshot store; {@code "pekko.persistence.no-snapshot-store"} for none
+     * @param snapshotStore the id of the other snapshot store; {@code "pekko.persistence.no-snapshot-store"} for none.
+     *     The import fails if events are deleted and any other store has no snapshot at all
      * @param tagger returns tags to add to an event, because Pekko does not tell those of another plug-in
      * @return the offset after which new events follow, from which a projection that had caught up continues
      */
@@ -74,7 +80,10 @@ public final class JournalImport {
             Function<EventEnvelope, Set<String>> tagger,
             Source<String, NotUsed> moreIds) {
         ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
-        return start(classic, () -> new QueriedJournal(classic, readJournal, snapshotStore, tagger, moreIds));
+        return start(
+                classic,
+                () -> new QueriedJournal(classic, readJournal, snapshotStore, tagger, moreIds),
+                SnapshotCoverage.NO_STORE.equals(snapshotStore) ? Store.NONE : Store.NAMED);
     }
 
     /**
@@ -92,10 +101,11 @@ public final class JournalImport {
         }));
     }
 
-    private static CompletionStage<Offset> start(ExtendedActorSystem system, Supplier<OtherJournal> journal) {
+    private static CompletionStage<Offset> start(
+            ExtendedActorSystem system, Supplier<OtherJournal> journal, Store store) {
         return Stages.unwrapped(new Payloads(system).apart(() -> {
             try (OtherJournal other = journal.get()) {
-                return Offset.sequence(new ImportRun(system, other).run());
+                return Offset.sequence(new ImportRun(system, other).run(new SnapshotCoverage(store)));
             }
         }));
     }

@@ -18,9 +18,26 @@ interface OtherJournal extends AutoCloseable {
         void state(Stored state);
     }
 
+    /** Reads entities through the other plug-in, as its recoveries and queries do. */
+    interface Witness {
+        void read(String persistenceId, Parts to);
+    }
+
     Set<String> ids();
 
+    /** Reads an entity for its copy. */
     void read(String persistenceId, Parts to);
+
+    /** Returns a witness for the entities that {@link #ids} has last returned. */
+    Witness witness();
+
+    /** Returns whether the entries have offsets, which a first import keeps. */
+    boolean hasOffsets();
+
+    /** Returns a receiver that adds the tags which the application computes. */
+    default Parts tagging(Parts to) {
+        return to;
+    }
 
     @Override
     void close();

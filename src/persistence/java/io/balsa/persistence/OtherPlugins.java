@@ -102,7 +102,7 @@ final class OtherPlugins {
                 });
     }
 
-    private static IllegalStateException failed(Throwable cause) {
+    static IllegalStateException failed(Throwable cause) {
         return new IllegalStateException(
                 "the other plug-in cannot read it (" + cause + "): remove the cause, and run the import again", cause);
     }

@@ -60,10 +60,9 @@ final class QueriedJournal implements OtherJournal {
     }
 
     private Source<String, NotUsed> idsOf(String readJournal, Config writing) {
-        String bindings = "event-adapter-bindings";
-        if (writing.hasPath(bindings) && !writing.getObject(bindings).isEmpty()) {
-            throw new IllegalArgumentException("the events would pass their adapters twice: move event-adapters and "
-                    + bindings + " from " + journal + " to " + Section.JOURNAL);
+        if (Section.hasAdapters(writing)) {
+            throw new IllegalArgumentException("the events would pass their adapters twice: move event-adapters and"
+                    + " event-adapter-bindings from " + journal + " to " + Section.JOURNAL);
         }
         if (PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, readJournal)
                 instanceof CurrentPersistenceIdsQuery ids) {
@@ -87,7 +86,36 @@ final class QueriedJournal implements OtherJournal {
 
     @Override
     public void read(String persistenceId, Parts to) {
-        Parts tagging = new Parts() {
+        tables.ifPresentOrElse(
+                jdbc -> jdbc.read(persistenceId, to), () -> plugins.readEvents(journal, persistenceId, to::event));
+        readOtherSnapshot(persistenceId, to);
+    }
+
+    private void readOtherSnapshot(String persistenceId, Parts to) {
+        otherSnapshotStore.ifPresent(store -> plugins.readNewestSnapshot(store, persistenceId, to));
+    }
+
+    /** Any journal but JDBC's is copied through its plug-in too. */
+    @Override
+    public Witness witness() {
+        if (tables.isEmpty()) {
+            return this::read;
+        }
+        Witness ofTables = tables.get().witness();
+        return (persistenceId, to) -> {
+            ofTables.read(persistenceId, to);
+            readOtherSnapshot(persistenceId, to);
+        };
+    }
+
+    @Override
+    public boolean hasOffsets() {
+        return tables.isPresent();
+    }
+
+    @Override
+    public Parts tagging(Parts to) {
+        return new Parts() {
             @Override
             public void event(Stored event) {
                 to.event(event.entry().value().isPresent() ? tagged(event) : event);
@@ -103,10 +131,6 @@ final class QueriedJournal implements OtherJournal {
                 to.state(state);
             }
         };
-        tables.ifPresentOrElse(
-                jdbc -> jdbc.read(persistenceId, tagging),
-                () -> plugins.readEvents(journal, persistenceId, tagging::event));
-        otherSnapshotStore.ifPresent(store -> plugins.readNewestSnapshot(store, persistenceId, to));
     }
 
     private Stored tagged(Stored event) {

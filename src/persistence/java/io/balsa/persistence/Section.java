@@ -43,6 +43,10 @@ final class Section {
         return adaptersOf(system.settings().config().getConfig(journal), system);
     }
 
+    static boolean hasAdapters(Config section) {
+        return section.hasPath(BINDINGS) && !section.getObject(BINDINGS).isEmpty();
+    }
+
     static EventAdapters adaptersOf(Config section, ExtendedActorSystem system) {
         return EventAdapters.apply(system, section);
     }

@@ -1,41 +1,35 @@
 package io.balsa.persistence;
 
+import static io.balsa.persistence.JdbcPlugin.call;
+
 import com.typesafe.config.Config;
-import java.lang.reflect.InvocationTargetException;
 import java.sql.Connection;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.ExtensionId;
 
-/**
- * The connection pool that the JDBC plug-in has for one of its sections. The application brings that plug-in, in its
- * own version of Scala, so the calls are reflective.
- */
+/** The connection pool that the JDBC plug-in has for one of its sections. */
 final class SlickDatabase implements AutoCloseable {
-    private static final String EXTENSION = "org.apache.pekko.persistence.jdbc.db.SlickExtension$";
-
+    private final Object slick;
     private final Object database;
     private final Object source;
-    private final boolean isOwn;
 
     SlickDatabase(ExtendedActorSystem system, Config section) {
-        try {
-            Class<?> type =
-                    Class.forName(EXTENSION, true, system.dynamicAccess().classLoader());
-            Object extension = system.registerExtension(
-                    (ExtensionId<?>) type.getField("MODULE$").get(null));
-            Object slick =
-                    extension.getClass().getMethod("database", Config.class).invoke(extension, section);
-            this.isOwn = (Boolean) call(slick, "allowShutdown");
-            this.database = call(slick, "database");
-            this.source = call(database, "source");
-        } catch (ReflectiveOperationException e) {
-            throw failure(e);
-        }
+        this.slick = call(JdbcPlugin.slickExtension(system), "database", section);
+        this.database = call(slick, "database");
+        this.source = call(database, "source");
     }
 
     /** Returns whether a section of the plug-in names a database. */
     static boolean isNamedIn(Config section) {
         return section.hasPath("use-shared-db") || section.hasPath("slick.profile");
+    }
+
+    Object database() {
+        return database;
+    }
+
+    /** Returns Slick's dialect of SQL. */
+    Object profile() {
+        return call(slick, "profile");
     }
 
     Connection connect() {
@@ -45,24 +39,8 @@ final class SlickDatabase implements AutoCloseable {
     /** Leaves a shared pool open. */
     @Override
     public void close() {
-        if (isOwn) {
+        if ((Boolean) call(slick, "allowShutdown")) {
             call(database, "close");
         }
-    }
-
-    private static Object call(Object target, String method) {
-        try {
-            return target.getClass().getMethod(method).invoke(target);
-        } catch (ReflectiveOperationException e) {
-            throw failure(e);
-        }
-    }
-
-    private static IllegalStateException failure(ReflectiveOperationException e) {
-        Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
-        return new IllegalStateException(
-                "cannot reach the database (" + cause + "): give this program the JDBC plug-in, its driver and its"
-                        + " settings, as the application has them",
-                cause);
     }
 }

@@ -1,162 +1,123 @@
 package io.balsa.persistence;
 
 import static io.balsa.it.fixture.Waiting.join;
-import static io.balsa.persistence.Applications.all;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.pekko.Balsa;
-import io.balsa.persistence.ClassicEntity.Recovered;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.JournalMachine;
-import java.nio.file.Path;
-import java.util.List;
+import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.persistence.DeleteMessagesSuccess;
-import org.apache.pekko.persistence.SaveSnapshotSuccess;
-import org.apache.pekko.persistence.jdbc.query.javadsl.JdbcReadJournal;
-import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
-import org.apache.pekko.persistence.journal.EventAdapter;
-import org.apache.pekko.persistence.journal.EventSeq;
-import org.apache.pekko.persistence.journal.Tagged;
-import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
-import org.apache.pekko.persistence.query.PersistenceQuery;
-import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
-import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
-import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
-import org.apache.pekko.stream.javadsl.Source;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Imports what Pekko's JDBC plug-in has written to H2. */
+/** Imports from H2, which here ignores case as MariaDB does. The tests of this class hold for any database. */
 @Tag("long")
-final class JdbcImportTest {
-    private static final String SETTINGS = """
-            adapters {
-              event-adapters.cents = "io.balsa.persistence.JdbcImportTest$Cents"
-              event-adapter-bindings."java.lang.Long" = cents
-            }
-            pekko.persistence.balsa.journal = ${adapters}
-            jdbc-journal = ${adapters} { use-shared-db = slick }
-            jdbc-snapshot-store.use-shared-db = slick
-            jdbc-read-journal { use-shared-db = slick, refresh-interval = 50 ms }
-            jdbc-read-journal.journal-sequence-retrieval { query-delay = 20 ms, ask-timeout = 1 m }
-            jdbc-durable-state-store.use-shared-db = slick
-            pekko-persistence-jdbc.shared-databases.slick {
-              profile = "slick.jdbc.H2Profile$"
-              db { numThreads = 4, maxConnections = 4, minConnections = 1, driver = org.h2.Driver }
-              db.url = "jdbc:h2:mem:"${raft.data-dir}";DATABASE_TO_UPPER=false"
-            }
-            """;
-
-    private ActorSystem<Void> system;
-
-    /** Takes an amount without its manifest for euros. */
-    public static final class Cents implements EventAdapter {
-        @Override
-        public String manifest(Object event) {
-            return "cents";
-        }
-
-        @Override
-        public Object toJournal(Object event) {
-            return event;
-        }
-
-        @Override
-        public EventSeq fromJournal(Object event, String manifest) {
-            return EventSeq.single(manifest.equals("cents") ? event : 100 * (Long) event);
-        }
-    }
-
-    @BeforeEach
-    void fillTheDatabase(@TempDir Path folder) {
-        system = Applications.start(folder, SETTINGS);
-        join(SchemaUtils.createIfNotExists(system));
-        ClassicEntity ann = old("Cart|ann").persist(tagged("a1", "red", "blue"), 250L);
-        old("Cart|bob").persist(tagged("b1", "red"));
-        ann.persist(tagged("a3", "red"));
-        ClassicEntity compacted = old("Cart|compacted");
-        for (String state : List.of("first", "second")) {
-            compacted.persist("event").act(actor -> actor.saveSnapshot(state)).expect(SaveSnapshotSuccess.class);
-        }
-        compacted.persist("event").act(actor -> actor.deleteMessages(3)).expect(DeleteMessagesSuccess.class);
-        join(states("jdbc-durable-state-store").upsertObject("Profile|ann", 1, "tea", "profiles"));
-        join(states("jdbc-durable-state-store").upsertObject("Profile|ann", 2, "rice", "profiles"));
-    }
-
-    @AfterEach
-    void stop() {
-        PekkoApplications.stop(system);
-    }
-
-    private ClassicEntity old(String id) {
-        return ClassicEntity.recover(system, id, "jdbc-journal", "jdbc-snapshot-store");
-    }
-
-    private Recovered recovered(String id) {
-        return ClassicEntity.recover(system, id).recovered();
-    }
-
-    private static Tagged tagged(Object event, String... tags) {
-        return new Tagged(event, Set.of(tags));
-    }
-
-    /** Pekko ignores the class, and a class literal would be raw. */
-    private DurableStateUpdateStore<String> states(String plugin) {
-        return DurableStateStoreRegistry.get(system)
-                .<DurableStateUpdateStore<String>>getDurableStateStoreFor(null, plugin);
-    }
-
-    private List<String> shown(Source<EventEnvelope, ?> events) {
-        return all(events.map(one -> one.offset() + " " + one.event() + " " + one.timestamp()), system);
+final class JdbcImportTest extends JdbcImportCases {
+    @Override
+    Database createDatabase() {
+        return new Database("H2Profile", "jdbc:h2:mem:" + name + ";DATABASE_TO_UPPER=false;IGNORECASE=true", true);
     }
 
     @Test
-    void bringsManifestsTagsOffsetsHighestNumbersSnapshotsAndStates() {
+    void aProjectionContinuesEvenIfAllStatesAreDeleted() throws SQLException {
+        storeOldState("Profile|removed", 1, "rice", "profiles");
+        join(states("jdbc-durable-state-store").deleteObject("Profile|removed", 1));
+
         // begin import
         CompletionStage<Offset> imported = JournalImport.fromJdbc(system);
         // end import
-        Offset end = join(imported);
+        join(imported);
 
-        assertThat(recovered("Cart|ann").events()).containsExactly("a1", 250L, "a3");
-        assertThat(recovered("Cart|compacted").snapshot().snapshot()).isEqualTo("second");
-        assertThat(recovered("Cart|compacted").lastSequenceNr()).isEqualTo(3);
-        assertThat(join(states("pekko.persistence.balsa.state").getObject("Profile|ann")))
-                .extracting(state -> state.value().orElseThrow(), GetObjectResult::revision)
-                .containsExactly("rice", 2L);
-        JdbcReadJournal jdbc =
-                PersistenceQuery.get(system).getReadJournalFor(JdbcReadJournal.class, JdbcReadJournal.Identifier());
-        BalsaReadJournal balsa = Applications.queries(system);
-        assertThat(shown(balsa.currentEventsByTag("red", Offset.sequence(1))))
-                .hasSize(2)
-                .isEqualTo(shown(jdbc.currentEventsByTag("red", Offset.sequence(1))));
-        assertThat(shown(balsa.currentEventsByTag("blue", Offset.noOffset()))).hasSize(1);
-
-        ClassicEntity.recover(system, "Cart|bob").persist(tagged("new", "red"));
-
-        assertThat(all(balsa.currentEventsByTag("red", end).map(EventEnvelope::event), system))
-                .containsExactly("new");
+        join(states(BALSA_STATES).upsertObject("Profile|new", 1, "jam", "profiles"));
+        assertThat(changed("profiles", Offset.sequence(1))).containsExactly("Profile|new");
     }
 
     @Test
     void aSecondImportRevivesNothingAndFailsIfTheOriginalHasChanged() {
-        join(JournalImport.run(system, "jdbc-read-journal", "jdbc-snapshot-store", _ -> Set.of()));
+        old("Cart|ann").persist(tagged("a1", "red"));
+        old("Cart|bob").persist("b1");
+        copyWithSnapshotsOf("jdbc-snapshot-store");
         join(JournalMachine.client(Balsa.get(system)).submit(new Erase("Cart|ann")));
 
-        join(JournalImport.fromJdbc(system));
+        copy();
 
         assertThat(recovered("Cart|ann").events()).isEmpty();
         old("Cart|bob").persist("late");
-        assertThatThrownBy(() -> join(JournalImport.fromJdbc(system)))
-                .hasMessageContaining("Cart|bob: it has changed in the other journal");
+        assertThatThrownBy(this::copy).hasMessageContaining("Cart|bob: it has changed in the other journal");
         assertThat(recovered("Cart|bob").events()).containsExactly("b1");
+    }
+
+    @Test
+    void aProjectionFailsRatherThanRepeatWhatALaterImportHasAdded() {
+        old("Cart|ann").persist(tagged("a1", "red"));
+        join(JournalImport.run(system, "jdbc-read-journal", "jdbc-snapshot-store", _ -> Set.of("carts")));
+        old("Cart|late").persist(tagged("late", "red"));
+
+        join(JournalImport.run(system, "jdbc-read-journal", "jdbc-snapshot-store", _ -> Set.of("carts")));
+
+        assertThat(events("red", Offset.sequence(1))).containsExactly("late");
+        assertThat(events("carts", Offset.noOffset())).containsExactly("a1", "late");
+        assertThatThrownBy(() -> events("red", Offset.sequence(2))).hasMessageContaining("is from another journal");
+    }
+
+    @Test
+    void aTableThatIsOutdatedOrLacksAnEntityTypeMustBeNamed() throws SQLException {
+        ClassicEntity ann = snapshot(old("Cart|ann").persist("a"), "a");
+        delete(old("Queue|mail").persist("sent", "due"), 1);
+        assertThatThrownBy(this::copy).hasMessageContaining("Queue|mail: its events up to number 1 are deleted");
+        sql("delete from event_journal where persistence_id = 'Queue|mail'");
+        delete(ann.persist("b", "c"), 2);
+        assertThatThrownBy(this::copy).hasMessageContaining("Cart|ann: its events up to number 2 are deleted");
+
+        copyWithSnapshotsOf("jdbc-snapshot-store");
+
+        assertThat(recovered("Cart|ann").events()).containsExactly("c");
+    }
+
+    @Test
+    void anApplicationThatDeletesWithoutSnapshotsSaysSo() {
+        delete(old("Queue|mail").persist("sent", "due"), 1);
+        assertThatThrownBy(this::copy).hasMessageContaining("name pekko.persistence.no-snapshot-store");
+
+        copyWithSnapshotsOf("pekko.persistence.no-snapshot-store");
+
+        assertThat(recovered("Queue|mail").events()).containsExactly("due");
+    }
+
+    @Test
+    void anApplicationWithOnlyDurableStatesNeedsNoJournal() throws SQLException {
+        storeOldState("Profile|ann", 1, "tea", "");
+        sql("drop table snapshot", "drop table event_journal cascade");
+        assertThatThrownBy(this::copy).as("tags without events").hasMessageContaining("table event_journal");
+        sql("drop table event_tag");
+        copy();
+        restartWith("jdbc-journal.use-shared-db = null, jdbc-snapshot-store.use-shared-db = null");
+
+        copy();
+
+        assertThat(join(states(BALSA_STATES).getObject("Profile|ann")).value()).contains("tea");
+    }
+
+    @Test
+    void refusesTagsThatItCannotPlaceAndAJournalWithoutTheEventAdapters() throws SQLException {
+        old("Cart|ann").persist(250L);
+        sql(
+                "drop table event_tag",
+                "create table event_tag (event_id bigint, entity varchar, number bigint, tag varchar)",
+                "insert into event_tag values (null, 'Cart|ann', 1, 'red')");
+        assertThatThrownBy(this::copy).hasMessageContaining("tables.event_tag.columnNames");
+        String columns =
+                "jdbc-journal.tables.event_tag.columnNames { persistenceId = entity, sequenceNumber = number }";
+
+        restartWith("pekko.persistence.balsa.journal.event-adapter-bindings = null");
+        assertThatThrownBy(this::copy).hasMessageContaining("copy its event-adapters");
+        restartWith(columns);
+        copy();
+
+        assertThat(events("red", Offset.noOffset())).containsExactly(250L);
     }
 }

@@ -17,6 +17,15 @@ public final class ImportRequests {
     /** The offset of an entry whose journal does not tell one. */
     public static final long NO_OFFSET = 0;
 
+    /**
+     * The id of a copy without an entity. While its digest is {@link #VALID}, the journal continues the offsets of
+     * another one. That may have given out higher offsets than it still had, to entries that were deleted since.
+     */
+    public static final String OLD_OFFSETS = "\0offsets";
+
+    /** See {@link #OLD_OFFSETS}. */
+    public static final String VALID = "valid";
+
     private ImportRequests() {}
 
     /**

@@ -1,6 +1,8 @@
 package io.balsa.persistence.machine;
 
 import io.balsa.persistence.machine.EntityLog.Head;
+import io.balsa.persistence.machine.HistoryRequests.Entries;
+import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
 import io.balsa.persistence.machine.HistoryRequests.Stored;
 import io.balsa.persistence.machine.ImportRequests.BeginCopy;
 import io.balsa.persistence.machine.ImportRequests.BeginImport;
@@ -55,6 +57,7 @@ final class Imports {
                 .onCommand(BeginCopy.class, (store, begin) -> beginCopy(store, begin.persistenceId()))
                 .onCommand(CopyEntries.class, this::copy)
                 .onCommand(EndCopy.class, this::endCopy)
+                .onQuery(ReadIndex.class, this::read)
                 .onQuery(IsClosed.class, (view, _) -> isOpen(view))
                 .onQuery(ReadCopied.class, (view, read) -> copies.get(view, read.persistenceId()))
                 .onQuery(ReadBack.class, (view, back) -> of(back.read().kind()).read(view, back.read()));
@@ -62,6 +65,24 @@ final class Imports {
 
     boolean isOpen(StoreView view) {
         return first.get(view, OPEN).isPresent();
+    }
+
+    /** Continues at the end of the imported entries if the other journal has deleted the entry of a later offset. */
+    private Entries read(StoreView view, ReadIndex read) {
+        EntityLog history = of(read.kind());
+        Entries page = history.read(new Histories(events, states, this::isOpen).open(view), read);
+        boolean isOld = page.reached() > page.newest()
+                && 0 < read.after()
+                && read.after() < Offsets.LOWEST_BASE
+                && copies.get(view, ImportRequests.OLD_OFFSETS)
+                        .flatMap(Copied::digest)
+                        .equals(Optional.of(ImportRequests.VALID));
+        return isOld ? history.read(view, after(page.newest(), read)) : page;
+    }
+
+    private static ReadIndex after(long offset, ReadIndex read) {
+        return new ReadIndex(
+                read.kind(), read.index(), read.name(), read.minSlice(), read.maxSlice(), offset, read.through());
     }
 
     private boolean begin(Store store) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.persistence.machine.HistoryRequests.DeleteEvents;
+import io.balsa.persistence.machine.HistoryRequests.Entries;
 import io.balsa.persistence.machine.HistoryRequests.Index;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
@@ -17,6 +18,7 @@ import io.balsa.persistence.machine.ImportRequests.BeginCopy;
 import io.balsa.persistence.machine.ImportRequests.BeginImport;
 import io.balsa.persistence.machine.ImportRequests.CopyEntries;
 import io.balsa.persistence.machine.ImportRequests.DiscardImport;
+import io.balsa.persistence.machine.ImportRequests.EndCopy;
 import io.balsa.persistence.machine.ImportRequests.EndImport;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Kind;
@@ -65,6 +67,26 @@ final class ImportsTest {
         assertThat(kit.runCommand(new Erase("ann")).result()).isEqualTo(Result.IMPORT_IS_UNFINISHED);
         assertThatThrownBy(() -> kit.runQuery(red(0))).hasMessageContaining("unfinished");
         assertThatThrownBy(() -> kit.runQuery(new ReadEvents("bob", 0, 9))).hasMessageContaining("unfinished");
+    }
+
+    @Test
+    void anyOffsetOfTheOldJournalContinuesAtItsEndWhileThatIsValid() {
+        kit.runCommand(new BeginImport());
+        copy(Kind.EVENTS, "ann", 1, 5);
+        kit.runCommand(new BeginCopy(ImportRequests.OLD_OFFSETS));
+        kit.runCommand(new EndCopy(ImportRequests.OLD_OFFSETS, ImportRequests.VALID));
+        kit.runCommand(new EndImport(2));
+
+        assertThat(kit.runQuery(red(9))).isEqualTo(new Entries(List.of(), 5, 5));
+        kit.runCommand(append("bob", 1, 1, 1));
+        assertThat(kit.runQuery(red(9)).items())
+                .extracting(stored -> stored.entry().persistenceId())
+                .containsExactly("bob");
+        assertThat(kit.runQuery(red(Offsets.LOWEST_BASE))).matches(page -> page.reached() > page.newest());
+
+        kit.runCommand(new EndCopy(ImportRequests.OLD_OFFSETS, ""));
+
+        assertThat(kit.runQuery(red(9))).matches(page -> page.reached() > page.newest());
     }
 
     @Test
