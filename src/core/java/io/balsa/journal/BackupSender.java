@@ -206,8 +206,9 @@ final class BackupSender {
             download.bytes = stream.next();
             return Optional.empty();
         } catch (CorruptionException damaged) {
-            return Optional.of("has damaged data: " + damaged.getMessage()
-                    + "; check its disk, transfer the leadership to another node, and begin again");
+            storage.snapshots().report(damaged);
+            return Optional.of("has damaged data, and begins to replace it: " + damaged.getMessage()
+                    + "; begin again in a moment, and check its disk");
         }
     }
 

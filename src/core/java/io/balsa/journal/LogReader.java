@@ -53,7 +53,7 @@ public final class LogReader {
             SegmentedLog log, SnapshotStore snapshots, BackupSender backups, Logger logger) {
         return Behaviors.receive(LogRead.class)
                 .onMessage(LogRead.Fetch.class, fetch -> onFetch(log, fetch))
-                .onMessage(LogRead.Read.class, read -> onRead(log, read))
+                .onMessage(LogRead.Read.class, read -> onRead(log, read, logger))
                 .onMessage(LogRead.Page.class, page -> onPage(log, page, log.firstIndex(), logger))
                 .onMessage(LogRead.Chunk.class, chunk -> onChunk(snapshots, chunk))
                 .onMessage(LogRead.Snapshots.class, list -> onSnapshots(log, snapshots, list))
@@ -85,12 +85,13 @@ public final class LogReader {
         return Behaviors.same();
     }
 
-    private static Behavior<LogRead> onRead(SegmentedLog log, LogRead.Read read) {
+    private static Behavior<LogRead> onRead(SegmentedLog log, LogRead.Read read, Logger logger) {
         try {
             Entries found = log.read(read.fromIndex(), read.toIndex(), read.maxBytes());
             read.replyTo().tell(new LogRead.Found(read.fromIndex(), found, log.firstIndex()));
         } catch (CorruptionException damage) {
             long next = log.afterDeferred(read.fromIndex()).orElseThrow(() -> damage);
+            warn(logger, read.fromIndex(), next, damage);
             read.replyTo().tell(new LogRead.Found(read.fromIndex(), Entries.EMPTY, next)); // as if it were compacted
         }
         return Behaviors.same();
@@ -110,11 +111,7 @@ public final class LogReader {
             block = log.read(from, to, PAGE_BYTES).toByteArray();
         } catch (CorruptionException damage) {
             long next = log.afterDeferred(from).orElseThrow(() -> damage);
-            logger.warn(
-                    "Entries {} to {}, which a snapshot covers, are not shown; check this disk: {}",
-                    from,
-                    next - 1,
-                    damage.getMessage());
+            warn(logger, from, next, damage);
             return onPage(log, page, next, logger);
         }
         page.request()
@@ -122,6 +119,15 @@ public final class LogReader {
                 .tell(new AdminReply.LogPage(
                         page.request().request(), first, page.lastIndex(), page.commitIndex(), block));
         return Behaviors.same();
+    }
+
+    /** The snapshot has replaced these entries already, so there is nothing to repair. */
+    private static void warn(Logger logger, long from, long next, CorruptionException damage) {
+        logger.warn(
+                "Entries {} to {}, which a snapshot covers, are not shown; check this disk: {}",
+                from,
+                next - 1,
+                damage.getMessage());
     }
 
     private static Behavior<LogRead> onChunk(SnapshotStore snapshots, LogRead.Chunk chunk) {

@@ -148,8 +148,12 @@ public sealed interface Local extends RaftMessage {
      */
     record StoreDamaged(long appliedIndex, RuntimeException damage) implements Finding {}
 
-    /** A file that only a snapshot has is damaged. The state is sound, and the next snapshot is due. */
-    record SnapshotDamaged(String problem) implements Finding {}
+    /**
+     * A file that only a snapshot has is damaged. The state is sound, and the next snapshot is due.
+     *
+     * @param isOfLog whether the file is instead a segment with entries after the snapshot
+     */
+    record SnapshotDamaged(String problem, boolean isOfLog) implements Finding {}
 
     /** No snapshot is taken, because the state of this machine would not come back from it. */
     record StateUnreadable(String machine) implements Finding {}

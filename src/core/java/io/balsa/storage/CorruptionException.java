@@ -32,6 +32,11 @@ public final class CorruptionException extends RuntimeException {
         return file.startsWith("store/");
     }
 
+    /** Returns whether the file is a segment of the log. */
+    public boolean isOfLog() {
+        return file.startsWith(Segment.FOLDER + "/");
+    }
+
     public long offset() {
         return offset;
     }

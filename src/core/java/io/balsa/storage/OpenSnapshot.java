@@ -63,6 +63,11 @@ public final class OpenSnapshot implements AutoCloseable {
         return description.sessionsIn(file);
     }
 
+    /** @throws CorruptionException when the snapshot's own file is damaged */
+    void verify() throws IOException {
+        description.verify(file);
+    }
+
     public boolean hasNext() {
         return position < description.bytes();
     }

@@ -52,6 +52,17 @@ public record SnapshotFile(
         return files.stream().mapToLong(StoreFile::size).sum();
     }
 
+    /**
+     * Replaces this verified snapshot of another cluster by a copy that belongs to the store's; durable on return.
+     *
+     * @throws StorageFullException when there is no room
+     * @throws StorageException when the disk failed
+     */
+    public void moveInto(SnapshotStore store, Disk disk) throws StorageFullException {
+        store.finish(store.begin(snapshot, sessionsOn(disk), machineOn(disk), !files.isEmpty()), files);
+        store.publish(snapshot.last(), 1);
+    }
+
     static String name(EntryId last) {
         return String.format(Locale.ROOT, "%s/%020d-%020d.snapshot", FOLDER, last.index(), last.term());
     }

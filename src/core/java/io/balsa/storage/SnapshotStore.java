@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +29,7 @@ public final class SnapshotStore {
     private final String group;
     private final FilePool pool;
     private final SnapshotRetention retention;
+    private final SnapshotCheck check = new SnapshotCheck(this);
     private volatile Consumer<CorruptionException> onDamage = damage -> {};
 
     public SnapshotStore(Disk disk, String clusterId, String group) {
@@ -65,9 +65,16 @@ public final class SnapshotStore {
         return pool;
     }
 
-    /** Sets the listener that is called, on any thread, when {@link #chunk} finds a snapshot's own file damaged. */
+    /** Sets the listener that is called, on any thread, for each {@link #report}. */
     public void onDamage(Consumer<CorruptionException> listener) {
         onDamage = listener;
+    }
+
+    /** Reports damage that a new snapshot repairs. The pool has reported its own files already. */
+    public void report(CorruptionException damage) {
+        if (!damage.isOfStore()) {
+            onDamage.accept(damage);
+        }
     }
 
     private interface DiskOperation<T> {
@@ -275,7 +282,7 @@ public final class SnapshotStore {
         try {
             return attempt("read a snapshot", () -> readChunk(last, offset, maxBytes));
         } catch (CorruptionException damage) {
-            onDamage.accept(damage);
+            report(damage);
             return Optional.empty();
         }
     }
@@ -319,19 +326,6 @@ public final class SnapshotStore {
                 .filter(file -> file.snapshot().last().index() <= upTo)
                 .findFirst()
                 .map(file -> attempt("open a snapshot", () -> open(file, new PackedSnapshot(pool, file.files()))));
-    }
-
-    /**
-     * Replaces a snapshot of another cluster by a copy that belongs to this cluster; durable on return.
-     *
-     * @param foreign a verified snapshot in this folder
-     * @throws StorageFullException when there is no room
-     * @throws StorageException when the disk failed
-     */
-    public void adopt(SnapshotFile foreign) throws StorageFullException {
-        List<StoreFile> files = foreign.files();
-        finish(begin(foreign.snapshot(), foreign.sessionsOn(disk), foreign.machineOn(disk), !files.isEmpty()), files);
-        publish(foreign.snapshot().last(), 1);
     }
 
     /**
@@ -386,21 +380,8 @@ public final class SnapshotStore {
         }
     }
 
-    /**
-     * Reads one file of the newest snapshot that this process has not read yet.
-     *
-     * @return its size in bytes; empty when all have been read
-     * @throws CorruptionException when it is damaged
-     * @throws StorageException when the disk failed
-     */
-    public OptionalLong checkNextFile() {
-        Optional<OpenSnapshot> newest = openNewest(Long.MAX_VALUE);
-        if (newest.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        try (OpenSnapshot snapshot = newest.get()) {
-            return attempt("check a file of a snapshot", () -> pool.checkOneOf(snapshot.files()));
-        }
+    public SnapshotCheck check() {
+        return check;
     }
 
     /**
@@ -409,7 +390,11 @@ public final class SnapshotStore {
      *
      * @return why other snapshots or their files are left, for operators
      */
-    public synchronized Optional<String> keepOnly(EntryId last) {
+    public Optional<String> keepOnly(EntryId last) {
+        return check.betweenFiles(() -> deleteAllBut(last));
+    }
+
+    private synchronized Optional<String> deleteAllBut(EntryId last) {
         try {
             return retention.isNewest(last, ids())
                     ? retention.keepOnly(verified(last))
@@ -419,6 +404,7 @@ public final class SnapshotStore {
         } catch (IOException e) {
             throw new StorageException("cannot delete old snapshots", e);
         } catch (CorruptionException damage) {
+            report(damage);
             return Optional.of("its new snapshot is damaged; check its disk: " + damage.getMessage());
         }
     }
@@ -442,6 +428,9 @@ public final class SnapshotStore {
         try {
             return Optional.of(SnapshotFile.describe(disk, SnapshotFile.name(last)));
         } catch (CorruptionException damaged) {
+            if (ids().indexOf(last) == 0) {
+                report(damaged); // a start needs no older one
+            }
             return Optional.empty();
         }
     }

@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -65,8 +66,11 @@ final class BackupSenderTest {
     private final TestProbe<AdminReply> operator = KIT.createTestProbe();
     private final ActorRef<LogRead> reader = KIT.spawn(LogReader.create(storage, Sessions::copyWithoutReplies));
 
+    private final List<CorruptionException> reported = new CopyOnWriteArrayList<>();
+
     @BeforeEach
     void aSnapshotAndALog() throws IOException {
+        storage.snapshots().onDamage(reported::add);
         append(1, 100);
         snapshot(40);
     }
@@ -192,6 +196,28 @@ final class BackupSenderTest {
 
         assertThat(ask(1, 1).refusal()).isEmpty();
         assertThat(ask(1, 2).refusal().orElseThrow()).contains("damaged");
+        assertThat(reported).singleElement().matches(damage -> damage.file().endsWith(".snapshot"));
+    }
+
+    @Test
+    void aSnapshotWithADamagedHeaderIsReported() {
+        disk.flip(storage.snapshots().list().get(0).name(), 30, 1);
+
+        begin(1, 100);
+
+        assertThat(reported).singleElement().matches(damage -> damage.file().endsWith(".snapshot"));
+    }
+
+    @Test
+    void aDamagedEntryIsReported() {
+        disk.names().stream().filter(name -> name.endsWith(".log")).forEach(name -> disk.flip(name, 300, 1));
+
+        BackupPiece piece = begin(1, 100);
+        for (long next = 1; piece.refusal().isEmpty() && !piece.last(); next++) {
+            piece = ask(1, next);
+        }
+
+        assertThat(reported).singleElement().matches(CorruptionException::isOfLog);
     }
 
     @Test
@@ -267,6 +293,7 @@ final class BackupSenderTest {
         }
 
         assertThat(piece.refusal().orElseThrow()).contains("damaged");
+        assertThat(reported).hasSize(1);
     }
 
     @Test

@@ -156,7 +156,7 @@ final class ExhaustivenessTest {
                 new Local.Abandoned(List.of()),
                 new Local.SkippedCommandApplied(0, 0),
                 new Local.StoreDamaged(-1, new IllegalStateException("of a state that was replaced")),
-                new Local.SnapshotDamaged("a file"),
+                new Local.SnapshotDamaged("a file", false),
                 new Local.StateUnreadable("bank"),
                 new Local.PurgeStep(-1, 0, Optional.empty()),
                 new Local.StoreFull(false));

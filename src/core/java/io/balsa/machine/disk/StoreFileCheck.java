@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 
 /**
  * Reads all files of the newest snapshot in the background, one at a time and at the rate at which snapshots are
- * written. A start reads none of them, and damage to keys that no client asks for must be found while the other members
- * still have them.
+ * written. Damage to keys that no client asks for must be found while the other members still have them, and damage to
+ * the snapshot's own file while this server still has the state in memory.
  */
 final class StoreFileCheck {
     /** A server that has just started has its log to apply first. */
@@ -34,13 +34,14 @@ final class StoreFileCheck {
         this.bytesPerSecond = parts.snapshots().limits().writeRate();
     }
 
-    void start() {
+    /** @param withFiles whether there is state on disk; a start reads only the snapshot's own file */
+    void start(boolean withFiles) {
         if (!interval.isZero()) {
-            context.timers().startSingleTimer(next, FIRST_PAUSE);
+            context.timers().startSingleTimer(next, withFiles ? FIRST_PAUSE : interval);
         }
     }
 
-    /** Checks the next file. The pool reports a damaged one. */
+    /** Checks the next file. A damaged one is reported. */
     private void next() {
         if (roundEnded) {
             snapshots.pool().forgetChecks();
@@ -51,7 +52,7 @@ final class StoreFileCheck {
 
     private Runnable checkNextFile() {
         try {
-            OptionalLong bytes = snapshots.checkNextFile();
+            OptionalLong bytes = snapshots.check().nextFile();
             return () -> pauseAfter(bytes);
         } catch (CorruptionException reported) {
             return () -> context.timers().startSingleTimer(next, afterDamage);

@@ -40,7 +40,7 @@ import java.util.function.Function;
 
 /**
  * The applier's side of the state on disk. It gives each {@link Stored} machine its keys, and deals with a disk that is
- * damaged or full. A server without such state has no engine, no folder and no timer for it.
+ * damaged or full. A server without such state has no engine and no folder for it.
  *
  * <ul>
  *   <li>A damaged file ends the use of the state: the applier applies and answers nothing, and the raft actor asks the
@@ -123,13 +123,13 @@ public final class StoreHost {
     }
 
     /**
-     * Handles damage in a file that only a snapshot uses. The state itself is sound, so a new snapshot repairs the
-     * damage.
+     * Handles damage in a file that only a snapshot uses, or in the log after it. The state itself is sound, so a new
+     * snapshot repairs the damage.
      */
     private void onSnapshotDamaged(CorruptionException damage) {
         if (isUsable()) {
             snapshotUrgent = true;
-            parts.raft().tell(new Local.SnapshotDamaged(damage.getMessage()));
+            parts.raft().tell(new Local.SnapshotDamaged(damage.getMessage(), damage.isOfLog()));
         }
     }
 
@@ -158,10 +158,10 @@ public final class StoreHost {
                 }));
     }
 
-    /** Begins to check the files and the room of the disk, if there is state on it. */
+    /** Begins to check the newest snapshot, and the room of the disk if there is state on it. */
     public void watch() {
+        new StoreFileCheck(context).start(inUse);
         if (inUse) {
-            new StoreFileCheck(context).start();
             watchRoom();
         }
     }

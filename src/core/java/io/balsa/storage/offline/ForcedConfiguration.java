@@ -151,7 +151,7 @@ public final class ForcedConfiguration {
             AtomicLong offset = new AtomicLong();
             backup.read(piece -> add(arriving, offset.getAndAdd(piece.length), piece), block -> {});
             SnapshotFile whole = backupStore.accept(arriving, 1);
-            new SnapshotStore(folder, options.clusterId(), options.group()).adopt(whole);
+            whole.moveInto(new SnapshotStore(folder, options.clusterId(), options.group()), folder);
         } catch (IOException full) {
             throw new StorageException("cannot write the snapshot", full);
         }

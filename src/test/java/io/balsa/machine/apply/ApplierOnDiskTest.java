@@ -103,7 +103,7 @@ final class ApplierOnDiskTest {
         List<StoreFile> files = server.snapshot().files();
         WatchedDisk.flip(server.disk, FilePool.nameOf(files.get(files.size() - 1)), 0, 0);
         server.snapshots.pool().forgetChecks();
-        assertThatThrownBy(() -> files.forEach(file -> server.snapshots.checkNextFile()))
+        assertThatThrownBy(() -> files.forEach(file -> server.snapshots.check().nextFile()))
                 .isInstanceOf(CorruptionException.class);
         server.await(Local.SnapshotDamaged.class);
 
