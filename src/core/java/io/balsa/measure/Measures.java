@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /** The measurements of one node. Any thread may add values and read them. */
@@ -59,6 +60,7 @@ public final class Measures {
     private volatile long fullSince;
     private volatile boolean full;
     private final StallTimer syncProgress = new StallTimer();
+    private volatile Supplier<Duration> diskWait = () -> Duration.ZERO;
 
     /**
      * Recent values.
@@ -138,6 +140,18 @@ public final class Measures {
         return syncProgress;
     }
 
+    /** Sets the source of {@link #diskWait}. */
+    @InternalApi
+    public void watchDisk(Supplier<Duration> longestWait) {
+        diskWait = longestWait;
+    }
+
+    /** Returns for how long the oldest unfinished write or sync has been waiting for the disk. */
+    @InternalApi
+    public Duration diskWait() {
+        return diskWait.get();
+    }
+
     /** Returns the durations of syncs of the log, in nanoseconds. */
     public Histogram syncs() {
         return syncs;
@@ -155,6 +169,7 @@ public final class Measures {
 
     /**
      * Returns the durations of syncs in the last one to two minutes, or in the last seconds if they have become slower.
+     * The largest may be one that has not ended.
      *
      * @param now monotonic time in nanoseconds
      */
@@ -162,7 +177,11 @@ public final class Measures {
         Recent minutes = lastMinutes.read(now);
         Recent seconds = lastSeconds.read(now);
         boolean slower = seconds.count() >= ENOUGH_FOR_MEAN && seconds.mean() > minutes.mean();
-        return slower ? seconds : minutes;
+        Recent ended = slower ? seconds : minutes;
+        return new Recent(
+                ended.count(),
+                ended.mean(),
+                Math.max(ended.largest(), diskWait().toNanos()));
     }
 
     /**

@@ -72,6 +72,10 @@ public final class RaftMeters {
     public void measures(Measures measures) {
         CounterExporter.register(measures, registry, tags);
         reports = measures::effects;
+        gauge(
+                "raft.disk.wait.seconds",
+                "How long the oldest unfinished write or sync has waited for the disk",
+                () -> measures.diskWait().toMillis() / 1000.0);
         for (String use : List.of("own", "chain", "authority")) {
             Gauge.builder(
                             "raft.certificate.expiry.timestamp.seconds",

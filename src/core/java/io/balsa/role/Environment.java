@@ -75,14 +75,17 @@ public record Environment(
      */
     public static Environment production(Settings settings, FileDisk disk, StateMachine machine) {
         Runnable recordMachines = MachineRecord.claim(settings, disk, machine);
+        GuardedDisk guarded = new GuardedDisk(disk);
+        NodeView view = new NodeView();
+        view.measures().watchDisk(guarded::longestWait);
         return new Environment(
                 settings,
-                new GuardedDisk(disk),
+                guarded,
                 new Artery(),
                 System::nanoTime,
                 new SecureRandom(),
                 NamedMachines.of(machine),
-                new NodeView(),
+                view,
                 inspection -> recordMachines.run(),
                 trace(settings),
                 System::currentTimeMillis,

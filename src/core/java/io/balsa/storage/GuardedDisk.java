@@ -42,11 +42,8 @@ public final class GuardedDisk implements Disk {
     private final Path folder;
     private final NavigableMap<String, KnownFile> known = new ConcurrentSkipListMap<>();
     private final AtomicReference<Optional<String>> loss = new AtomicReference<>(Optional.empty());
+    private final DiskCalls calls = new DiskCalls();
     private volatile long lastRoom;
-
-    private interface Change {
-        void run() throws IOException;
-    }
 
     public GuardedDisk(FileDisk disk) {
         this.disk = disk;
@@ -56,6 +53,11 @@ public final class GuardedDisk implements Disk {
     /** Returns which file was missed first, if any. Does not use the disk. */
     public Optional<String> loss() {
         return loss.get();
+    }
+
+    /** Returns for how long the log or a small file, such as the ballot, has been waiting for the disk. */
+    public Duration longestWait() {
+        return calls.longestWait();
     }
 
     /** Looks at all known files, and returns whether the folder is lost. */
@@ -156,6 +158,11 @@ public final class GuardedDisk implements Disk {
     }
 
     @Override
+    public void replace(String name, ByteBuffer content) throws IOException {
+        calls.run(() -> Disk.super.replace(name, content));
+    }
+
+    @Override
     public void delete(String name) throws IOException {
         requireFolder(name);
         unnaming(name, () -> disk.delete(name));
@@ -165,7 +172,7 @@ public final class GuardedDisk implements Disk {
      * Runs a change by which the server itself renames or deletes a file. The file is forgotten first, so that its
      * absence does not count as a loss.
      */
-    private void unnaming(String name, Change change) throws IOException {
+    private void unnaming(String name, DiskCalls.Call change) throws IOException {
         KnownFile file = known.remove(name);
         if (file == null) {
             change.run();
@@ -215,7 +222,7 @@ public final class GuardedDisk implements Disk {
     @Override
     public void forceDir(String dir) throws IOException {
         requireFolder(dir);
-        disk.forceDir(dir);
+        calls.run(() -> disk.forceDir(dir));
     }
 
     @Override
@@ -288,7 +295,7 @@ public final class GuardedDisk implements Disk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            file.write(source, position);
+            calls.run(() -> file.write(source, position));
         }
 
         /**
@@ -297,7 +304,7 @@ public final class GuardedDisk implements Disk {
          */
         @Override
         public void force() throws IOException {
-            file.force();
+            calls.run(file::force);
             checkNewestSegment();
         }
 

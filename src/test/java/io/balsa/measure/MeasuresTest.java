@@ -78,4 +78,13 @@ final class MeasuresTest {
         long[] counts = histogram.counts().counts();
         return counts[counts.length - 1];
     }
+
+    @Test
+    void aSyncThatHangsIsTheLongestBeforeItEnds() {
+        Measures hung = new Measures();
+        hung.synced(0, 30, 1);
+        hung.watchDisk(() -> Duration.ofMinutes(1));
+
+        assertThat(hung.recentSyncs(0)).isEqualTo(new Recent(1, 30, MINUTE));
+    }
 }

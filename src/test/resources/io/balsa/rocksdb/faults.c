@@ -63,6 +63,17 @@ ssize_t pwrite64(int fd, const void *from, size_t count, off64_t at) {
   return error ? fail(error) : syscall(SYS_pwrite64, fd, from, count, at);
 }
 
+/* "hang" holds up every sync. */
+static int sync_when_allowed(long call, int fd) {
+  struct stat fault;
+  while (on("hang", &fault)) usleep(20000);
+  return syscall(call, fd);
+}
+
+int fsync(int fd) { return sync_when_allowed(SYS_fsync, fd); }
+
+int fdatasync(int fd) { return sync_when_allowed(SYS_fdatasync, fd); }
+
 int link(const char *from, const char *to) {
   struct stat fault;
   return on("no-links", &fault) ? fail(EPERM) : syscall(SYS_linkat, AT_FDCWD, from, AT_FDCWD, to, 0);

@@ -182,6 +182,15 @@ public final class Gateway {
         return offClientThread(connection.closeSession(session));
     }
 
+    public String nodeName() {
+        return settings.nodeId().name();
+    }
+
+    /** Returns how long a request may take. */
+    public Duration timeout() {
+        return client.timeout();
+    }
+
     /** Returns the status of this node. */
     public CompletionStage<Status> self() {
         return ask(nodes -> nodes.status(settings.address()));

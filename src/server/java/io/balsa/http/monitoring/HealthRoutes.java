@@ -3,10 +3,12 @@ package io.balsa.http.monitoring;
 import io.balsa.InternalApi;
 import io.balsa.config.HttpSettings;
 import io.balsa.http.handler.Gateway;
+import io.balsa.http.handler.HttpProblem;
 import io.balsa.http.handler.ProblemType;
 import io.balsa.http.handler.Responses;
 import io.balsa.http.handler.Route;
 import io.balsa.http.handler.RoutedRequest;
+import io.balsa.model.NodeId;
 import io.balsa.model.Scope;
 import io.balsa.monitor.Health;
 import io.balsa.protocol.reply.AdminReply.Status;
@@ -39,7 +41,7 @@ public final class HealthRoutes {
     private final boolean readsAreOpen;
 
     /** The question to the node that all requests for {@code /alive} share while it is open. */
-    private CompletableFuture<HttpResponse> aliveAnswer = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Boolean> aliveAnswer = CompletableFuture.completedFuture(true);
 
     private record Readiness(boolean ready, List<String> reasons) {}
 
@@ -94,17 +96,32 @@ public final class HealthRoutes {
     /**
      * Returns 200 whenever the node answers, even with a full disk: supervisors restart a process that fails here, and
      * a restart frees no space. Nor does it help a busy node, so it is enough that the node handles other messages.
+     * A disk that is only slow gets the time of a request.
      */
     private synchronized CompletionStage<HttpResponse> alive(RoutedRequest routed) {
         if (aliveAnswer.isDone()) {
-            aliveAnswer = Liveness.check(gateway::self, view::handledMessages)
-                    .thenApply(alive -> Responses.json(Map.of("alive", true)));
+            aliveAnswer = Liveness.check(gateway::self, view::handledMessages).thenApply(_ -> true);
         }
-        return aliveAnswer;
+        return unlessDiskHangs(aliveAnswer).thenApply(answer -> {
+            if (answer.isEmpty() && view.measures().diskWait().compareTo(gateway.timeout()) >= 0) {
+                throw HttpProblem.unavailable(hungDisk().detail());
+            }
+            return Responses.json(Map.of("alive", true));
+        });
+    }
+
+    private <T> CompletionStage<Optional<T>> unlessDiskHangs(CompletionStage<T> question) {
+        return gateway.offClientThread(HungDisk.cutsShort(question, view.measures()::diskWait));
+    }
+
+    private Health.Check hungDisk() {
+        long seconds = view.measures().diskWait().toSeconds();
+        return new Health.Check("storage", false, "its disk has not answered for " + seconds + " s; check the disk");
     }
 
     private CompletionStage<HttpResponse> ready(RoutedRequest routed) {
-        return gateway.self().thenCompose(this::checks).thenApply(checks -> {
+        return unlessDiskHangs(gateway.self().thenCompose(this::checks)).thenApply(answer -> {
+            List<Health.Check> checks = answer.orElseGet(() -> List.of(hungDisk()));
             List<String> reasons = checks.stream()
                     .filter(check -> !check.ok())
                     .map(Health.Check::detail)
@@ -115,9 +132,18 @@ public final class HealthRoutes {
 
     /** Also fails while the node is ready but writes are refused, or the replicas differ. */
     private CompletionStage<HttpResponse> healthOf(RoutedRequest routed) {
-        return gateway.self()
+        CompletionStage<HttpResponse> answer = gateway.self()
                 .thenCompose(status -> gateway.ask(nodes -> WriteCheck.ask(status, nodes))
                         .thenCombine(checks(status), (cluster, readiness) -> report(status, readiness, cluster)));
+        return unlessDiskHangs(answer).thenApply(report -> report.orElseGet(this::reportOfHungDisk));
+    }
+
+    private HttpResponse reportOfHungDisk() {
+        List<Health.Check> checks = List.of(hungDisk());
+        Optional<String> leader = view.leader().map(NodeId::name);
+        return Responses.json(
+                status(checks),
+                new Report(gateway.nodeName(), view.role(), view.term(), leader, false, false, checks, List.of()));
     }
 
     private HttpResponse report(Status own, List<Health.Check> readiness, Health.Check cluster) {
@@ -154,8 +180,12 @@ public final class HealthRoutes {
 
     private CompletionStage<HttpResponse> metrics(RoutedRequest routed) {
         return gateway.ask(meters::askShards)
-                .thenCompose(asked -> gateway.self())
+                .thenCompose(asked -> unlessDiskHangs(gateway.self()))
                 .thenApply(status -> Responses.bytes(
-                        Responses.OK, EXPOSITION, meters.scrape(status).getBytes(StandardCharsets.UTF_8)));
+                        Responses.OK,
+                        EXPOSITION,
+                        status.map(meters::scrape)
+                                .orElseGet(meters::scrapeWithoutStatus)
+                                .getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -137,4 +137,10 @@ public final class NodeMeters {
         raft.show(now);
         return registry.scrape();
     }
+
+    /** Does {@link #scrape} while the node does not answer. The gauges of its status then have no value. */
+    synchronized String scrapeWithoutStatus() {
+        raft.showNothing();
+        return registry.scrape();
+    }
 }

@@ -7,8 +7,8 @@ enum SignOfLife {
     /** The kernel accepts connections for a process that gets no processor time, also for a stopped one. */
     LISTENING("its port accepts connections");
 
-    static final String NEXT_STEP = "a silent node may be starting, short of CPU, or stopped: look at its log and its"
-            + " CPU limit, and ask again with --timeout 30s";
+    static final String NEXT_STEP = "a silent node may be waiting for a disk that hangs, which its /ready then says;"
+            + " or it is starting, short of CPU, or stopped: look at its log, and ask again with --timeout 30s";
 
     private final String text;
 

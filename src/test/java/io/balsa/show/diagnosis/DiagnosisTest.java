@@ -104,7 +104,9 @@ final class DiagnosisTest {
         listening.addAll(List.of("a1", "a2"));
 
         assertThat(found()).containsExactly(Kind.NO_QUORUM, Kind.NODE_DOWN, Kind.NO_ANSWER, Kind.NO_ANSWER);
-        assertThat(only(Kind.NO_QUORUM).next()).contains("short of CPU").doesNotContain("start the");
+        assertThat(only(Kind.NO_QUORUM).next())
+                .contains("a disk that hangs", "short of CPU")
+                .doesNotContain("start the");
     }
 
     @Test
