@@ -22,7 +22,7 @@ import java.util.*;
 import java.util.concurrent.*;
 
 /**
- * The program of 1.2.0 and 1.3.0, with three nodes and three sets: {@code payments} (six shards on disk), {@code lots} (three on the heap)
+ * The program of 1.2.0 to 2.0.0, with three nodes and three sets: {@code payments} (six shards on disk), {@code lots} (three on the heap)
  * and {@code bidders} (three key-value stores on disk). Its nodes were halted. They have timers for dates, unread events, the bookmark of a
  * reader, upgraded versions, keys and held locks, in snapshots and in logs. The timers fire once the host's clock has passed them.
  */

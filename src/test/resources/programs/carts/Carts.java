@@ -63,7 +63,7 @@ public class Carts implements StoredProgram {
         }
         DurableStateStoreQuery<String> changes = registry.getDurableStateStoreFor(DurableStateStoreQuery.class, STATE);
         same("changes by tag", 2, all(changes.currentChanges("profiles", Offset.noOffset()), system).size());
-        same("ids", 46, all(queries(system).currentPersistenceIds(), system).size());
+        same("ids", entities(), all(queries(system).currentPersistenceIds(), system).size());
         same("events by slices", 240, all(queries(system).currentEventsBySlices("Cart", 0, 1023, Offset.noOffset()), system).size());
 
         List<String> noted = Files.readAllLines(folder.resolve("offsets.txt"));
@@ -74,6 +74,8 @@ public class Carts implements StoredProgram {
         List<String> later = byTag(system, offset(noted.get(119)));
         same("a new event", true, later.size() == 1 && later.get(0).contains(" Gone|log 4 new "));
     }
+
+    int entities() { return 46; }
 
     static Offset offset(String line) { return Offset.sequence(Long.parseLong(line.split(" ")[0])); }
 

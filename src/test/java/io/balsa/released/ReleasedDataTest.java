@@ -29,15 +29,18 @@ import io.balsa.storage.StorageException;
 import io.balsa.storage.offline.FolderCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -50,6 +53,20 @@ final class ReleasedDataTest {
     @AfterAll
     static void stop() {
         KIT.shutdownTestKit();
+    }
+
+    @Test
+    void everyReleaseOfTheManualHasItsDataHere() throws IOException {
+        List<Release> listed = Pattern.compile("(?m)^\\| [\\d.]+ \\| `(\\p{XDigit}{7})` \\|")
+                .matcher(Files.readString(Path.of("src/site/markdown/upgrade.md")))
+                .results()
+                .map(row -> Release.of(row.group(1)))
+                .toList();
+
+        assertThat(Release.all())
+                .containsAll(listed)
+                .filteredOn(release -> !listed.contains(release))
+                .containsExactly(Release.of("f1cf063-level-2"));
     }
 
     static Stream<Arguments> folders() {

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,8 +35,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  * upgraded while they are stopped. The programs are compiled here, so a change of the API fails this test until they
  * are ported. Outgoing connections can take the ports in the data, so the nodes move to reserved ones.
  */
-@Tag("platform")
 final class ReleasedProgramsIT {
+    /** Each program is compiled once, into a folder with the name of its sources. */
+    @TempDir
+    private static Path compiled;
+
     private final ClassLoader testClasses = Thread.currentThread().getContextClassLoader();
     private final Map<String, String> peers = new TreeMap<>();
 
@@ -59,11 +61,13 @@ final class ReleasedProgramsIT {
         "762e56b, auction, first-auction, auction.Released",
         "14a5ccd, auction, auction, auction.Released",
         "d7d296a, auction, auction, auction.Released",
-        "d7d296a, carts, carts, Carts"
+        "d7d296a, carts, carts, Carts",
+        "97b81d1, auction, auction, auction.Released",
+        "97b81d1, carts, carts, CartsWithView"
     })
     void itsFoldersOpenWhole(String commit, String data, String sources, String main) throws Exception {
         Release.of(commit).unpack(data + ".zip", folder);
-        try (StoredProgram program = compile(sources, main)) {
+        try (StoredProgram program = load(sources, main)) {
             start(program, folder.resolve(data), Map.of());
 
             assertThatNoException().isThrownBy(program::check);
@@ -75,11 +79,13 @@ final class ReleasedProgramsIT {
         "819ab8e, shop, shop, Shop",
         "762e56b, auction, first-auction, auction.Released",
         "14a5ccd, auction, auction, auction.Released",
-        "d7d296a, auction, auction, auction.Released"
+        "d7d296a, auction, auction, auction.Released",
+        "97b81d1, auction, auction, auction.Released",
+        "97b81d1, carts, carts, CartsWithView"
     })
     void itsBackupIsRestored(String commit, String backup, String sources, String main) throws Exception {
         Release.of(commit).unpack("backups.zip", folder);
-        try (StoredProgram program = compile(sources, main)) {
+        try (StoredProgram program = load(sources, main)) {
             program.nodes().forEach(id -> restore(folder.resolve(backup), id));
             start(program, folder.resolve("restored"), Map.of("raft.cluster-id", "restored"));
 
@@ -100,8 +106,7 @@ final class ReleasedProgramsIT {
         assertThat(ended.code()).as(ended.err()).isZero();
     }
 
-    private StoredProgram compile(String sources, String main) throws IOException, ReflectiveOperationException {
-        Path classes = Files.createDirectory(folder.resolve("classes"));
+    private static void compile(String sources, Path classes) throws IOException {
         List<String> words = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/programs", sources))) {
             files.forEach(file -> words.add(file.toString()));
@@ -109,7 +114,13 @@ final class ReleasedProgramsIT {
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int code = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, words.toArray(String[]::new));
         assertThat(code).as("%s", errors.toString(UTF_8)).isZero();
+    }
 
+    private StoredProgram load(String sources, String main) throws IOException, ReflectiveOperationException {
+        Path classes = compiled.resolve(sources);
+        if (!Files.exists(classes.resolve(main.replace('.', '/') + ".class"))) {
+            compile(sources, classes);
+        }
         programClasses = new URLClassLoader(new URL[] {classes.toUri().toURL()}, testClasses);
         Thread.currentThread().setContextClassLoader(programClasses);
         StoredProgram program = programClasses
