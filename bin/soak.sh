@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the checks that are too long for .ci/run: bin/soak.sh [PART ...]. It takes hours, and needs an idle machine.
-# Parts: platforms (the tests with the tag platform, Spring Boot 3 and 4, a few schedules of threads, and a short
+# Parts: platforms (the platform tests and all slow ones, Spring Boot 3 and 4, a few schedules of threads, and a short
 # fuzzing), seeds (the simulator, and schedules of threads), bugs (all planted ones), tests (those with the tag soak),
 # rounds (long forms of other tests), spring (20 rounds with both versions of Boot), fuzz, long-run (real processes under
 # all faults, for LONG_RUN_MINUTES, by default 120 and then 60 with shards, from LONG_RUN_SEED), release (publishes the
@@ -76,7 +76,7 @@ spring_tests() {
 
 platforms() {
     step install .ci/install build tests platforms
-    verify platforms -Dgroups='platform & !soak'
+    verify platforms -Dgroups='(platform | slow-1 | slow-2 | slow-3 | slow-4 | slow-5) & !soak'
     spring_tests short-spring
     step short-schedules bin/schedules.sh --seeds 100
     # Other inputs at each commit, and the same ones when a run of one commit is repeated.

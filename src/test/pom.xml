@@ -28,9 +28,11 @@
     <test.timeouts>disabled_on_debug</test.timeouts>
     <!--
       Tags of tests that do not run here: "long" ones run in .ci/run, and "platform" and "soak" ones in bin/soak.sh.
+      .ci/run also takes one of the tags from slow.excluded.
       Jazzer's tests change all classes that a JVM loads after them, so bin/fuzz.sh runs them alone.
     -->
-    <excludedGroups>jazzer,soak,platform,long</excludedGroups>
+    <excludedGroups>jazzer,soak,platform,long,${slow.excluded}</excludedGroups>
+    <slow.excluded>slow-1,slow-2,slow-3,slow-4,slow-5</slow.excluded>
     <!-- The smoke test of the built node. -->
     <integration.tests>DevelopmentNodeIT</integration.tests>
     <!-- Whether so many seeds run that every rare event must happen. See Seeds. -->
@@ -445,7 +447,7 @@
     <profile>
       <id>all</id>
       <properties>
-        <excludedGroups>jazzer,soak,platform</excludedGroups>
+        <excludedGroups>jazzer,soak,platform,${slow.excluded}</excludedGroups>
         <integration.tests>*IT</integration.tests>
         <!-- One more than cores, because many long tests only wait. -->
         <surefire.forks>3</surefire.forks>
@@ -621,7 +623,7 @@
         <test>${seeds.tests},CredentialsTest#withOnlyTheQuickCompiler*</test>
         <surefire.forks>2</surefire.forks>
         <!-- These tests get only the processor time that the others leave. -->
-        <surefire.timeout>3600</surefire.timeout>
+        <surefire.timeout>4800</surefire.timeout>
         <test.timeouts>disabled</test.timeouts>
       </properties>
     </profile>

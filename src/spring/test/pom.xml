@@ -22,7 +22,9 @@
 
   <properties>
     <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
-    <excludedGroups>long</excludedGroups>
+    <!-- As in src/test/pom.xml. -->
+    <excludedGroups>platform,long,${slow.excluded}</excludedGroups>
+    <slow.excluded>slow-1,slow-2,slow-3,slow-4,slow-5</slow.excluded>
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</test.jvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -169,7 +171,7 @@
     <profile>
       <id>all</id>
       <properties>
-        <excludedGroups>platform</excludedGroups>
+        <excludedGroups>platform,${slow.excluded}</excludedGroups>
       </properties>
       <build>
         <plugins>

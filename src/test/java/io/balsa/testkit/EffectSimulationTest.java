@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * A simulation plays the effects of a typed machine with all its replays, and explains the mistakes in them. {@code
  * -Dsimulation.seeds=N} plays N seeds of each sound machine.
  */
-@Tag("platform")
+@Tag("slow-4")
 final class EffectSimulationTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 2);
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a simulation does with its options, with bad input, and with mistakes beyond {@link PlantedBugsTest}. */
-@Tag("platform")
+@Tag("slow-5")
 final class SimulationTest {
     @Test
     void aBrokenInvariantIsShrunkAndNamed() {

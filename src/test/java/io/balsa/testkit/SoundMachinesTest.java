@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A simulation raises no false alarm. {@code -Dsimulation.seeds=N} plays N seeds of each machine. */
-@Tag("platform")
+@Tag("slow-5")
 final class SoundMachinesTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 8);
 

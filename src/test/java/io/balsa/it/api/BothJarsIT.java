@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program has {@code balsa-client} and {@code balsa-core}, as two of its libraries may bring them. */
-@Tag("platform")
+@Tag("slow-5")
 final class BothJarsIT {
     private static final String VERSION = Shell.HOME.getFileName().toString().substring("balsa-".length());
     private static final Path CLIENT = Shell.HOME.resolveSibling("client/balsa-client-" + VERSION + ".jar");

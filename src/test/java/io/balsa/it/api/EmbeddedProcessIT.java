@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that embed {@code io.balsa.Raft}, each in a process of its own. */
-@Tag("platform")
+@Tag("slow-2")
 final class EmbeddedProcessIT {
     /** A node declines to lead until it has run for the shortest election timeout. */
     private static final Duration DECLINES_AFTER_START = ConfigFactory.load().getDuration("raft.election-timeout.min");

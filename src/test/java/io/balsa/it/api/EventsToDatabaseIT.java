@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The manual's program copies events to H2, while it and the leaders are killed. The table has no key, so an event that
  * is written twice shows. The database is a server, which outlives the program as a real one does.
  */
-@Tag("platform")
+@Tag("slow-1")
 final class EventsToDatabaseIT {
     private static final int KILLS = 3;
     private static final int JOBS_OF_A_ROUND = 1000;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program of the tutorial prints what the page says. */
-@Tag("platform")
+@Tag("slow-4")
 final class TutorialIT {
     @TempDir
     private Path folder;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a running node in the pipelines of a real shell. */
-@Tag("platform")
+@Tag("slow-3")
 final class BackupScriptsIT {
     @TempDir
     private Path folder;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code client.sh lock} and {@code client.sh elect}: what becomes of their programs and of what they hold. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("platform")
+@Tag("slow-4")
 final class LockVerbIT {
     /** Writes the fence, and runs until it is ended. {@code exec} makes it a single process. */
     private static final String RUNS_ON = "echo $BALSA_FENCE; exec sleep 600";

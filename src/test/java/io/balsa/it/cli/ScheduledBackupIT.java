@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/backup.sh} and its systemd unit. Most tests have a script in the place of the client, which can fail. */
-@Tag("platform")
+@Tag("slow-1")
 final class ScheduledBackupIT {
     private static final String CLIENT = """
             #!/bin/sh

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -9} of the leader and its restart.
  */
 @Timing
-@Tag("platform")
+@Tag("slow-5")
 final class FailoverIT {
     /** Each picks a node at random. With several, some are likely to lose theirs, and some only the leader. */
     private static final int HTTP_CLIENTS = 4;

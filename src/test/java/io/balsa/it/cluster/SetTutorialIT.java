@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plays shards.md: one node, then three, then five, and the loss of the first, all under load. */
-@Tag("platform")
+@Tag("slow-2")
 final class SetTutorialIT {
     private final List<Integer> ports = Ports.free(5);
     private final List<Raft> nodes = new ArrayList<>();

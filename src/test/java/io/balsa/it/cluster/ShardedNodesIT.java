@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The life of a cluster of {@code bin/node.sh} with shards, as the manual tells it. Each node lacks one
  * shard.
  */
-@Tag("platform")
+@Tag("slow-1")
 final class ShardedNodesIT {
     private static final ShardSet SET = new ShardSet("accounts", 4, 3);
     private static final String[] SETTINGS = {"shards.accounts.count = 4", "quota = 64 MiB", "store.key-values = disk"};

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Clusters of two versions. Nodes of a released version are replaced one by one by nodes of this build, and these by
  * released ones again, while clients go on: no command fails, nothing acknowledged is lost, and what the clients
- * were told fits some order. All nodes run in this JVM, except the released ones of the platform tier.
+ * were told fits some order. All nodes run in this JVM, except the released ones of the slow test.
  */
 @Timing
 final class VersionsIT {
@@ -115,9 +115,9 @@ final class VersionsIT {
         }
     }
 
-    /** In CI, the test above lets one node go back. */
+    /** In every run of CI, the test above lets one node go back. */
     @Test
-    @Tag("platform")
+    @Tag("slow-3")
     void processesOfTheLastReleaseAreUpgradedAndAllGoBackUnderLoad() throws Exception {
         Release release = Release.last();
         Start asProcess = id -> nodes.start(id);

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Never two valid holders, a holder is told first, "unavailable" was never applied, and every call ends: in a process
  * of its own, because it blocks the threads that the JDK shares.
  */
-@Tag("platform")
 final class HostileHostIT {
     private static final long SEED = Long.getLong("balsa.hostile.seed", 1);
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("balsa.hostile.seconds", 30));

@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dbalsa.holders.rounds=200} runs it long, and prints how long the others have waited. {@code
  * -Dbalsa.holders.programs=6} lets more programs wait.
  */
-@Tag("platform")
 final class LockHoldersIT {
     private static final int ROUNDS = Integer.getInteger("balsa.holders.rounds", 3);
 

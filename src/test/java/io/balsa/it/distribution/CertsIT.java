@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/certs.sh}, run from a shell. */
-@Tag("platform")
+@Tag("slow-2")
 final class CertsIT {
     /** Each keytool would spend half of its processor time on the optimizing compiler. */
     private static final Map<String, String> QUICKLY =

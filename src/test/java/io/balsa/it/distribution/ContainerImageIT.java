@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Carries out {@code conf/deploy/Dockerfile} in a folder that stands for the root of the container, because the machine
  * that runs the tests may have no container runtime.
  */
-@Tag("platform")
+@Tag("slow-4")
 final class ContainerImageIT {
     /** The folder that the build is given: the unpacked distribution. */
     private static final Path CONTEXT = Shell.HOME;

@@ -93,7 +93,7 @@ final class DevelopmentNodeIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void onlyAClientThatNamesNoClusterSavesTheActorSystem() throws Exception {
         awaitCommands("node", start("node"));
         Waiting.await("a warm node", () -> !usesActors("put", "greeting", "hello"));
@@ -112,7 +112,7 @@ final class DevelopmentNodeIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void theExampleClusterIsReachedOverHttpWithAnyMajority() throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (String id : List.of("node-1", "node-2", "node-3")) {
@@ -171,7 +171,7 @@ final class DevelopmentNodeIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void temporaryDataIsDeletedWhenTheNodeStops() throws Exception {
         Process node = start("node", "--temporary");
         awaitCommands("node", node);
@@ -185,7 +185,7 @@ final class DevelopmentNodeIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void aSetIsUsableWhenTheNodeIsReadyAndAWrongClassBindsNoFolder() throws Exception {
         Process wrong = start("wrong", "--shards", "accounts=3:no.Such");
         assertThat(wrong.waitFor(Waiting.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();

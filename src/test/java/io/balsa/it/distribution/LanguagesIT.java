@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on machines with other languages, in a path with spaces and a letter that is not ASCII. */
-@Tag("platform")
+@Tag("slow-3")
 final class LanguagesIT {
     /** The letter in octal digits, because the JVM of the tests may know nothing but ASCII itself. */
     private static final String PLACE = """

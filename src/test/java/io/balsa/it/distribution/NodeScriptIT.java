@@ -144,7 +144,7 @@ final class NodeScriptIT {
 
     /** {@code StartScriptsIT} has the cases in which a node saves none. */
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void aNodeWithoutAnArchiveSavesOneWhenItStops() throws Exception {
         Path home = install(Files.createDirectory(folder.resolve("fresh")));
         Process node = start("first", home.resolve("bin/node.sh").toString(), conf(Ports.free()));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.PMap;
 
 /** {@code bin/node.sh} runs a machine from a jar in {@code lib/}. The client has the distribution without it. */
-@Tag("platform")
+@Tag("slow-4")
 final class OwnMachineIT {
     private static final String NODE = "node-1";
 

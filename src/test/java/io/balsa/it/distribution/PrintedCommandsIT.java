@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands in README and quickstart work as they are printed, except for the ports, in a folder as users have it.
  */
 @Timing
-@Tag("platform")
+@Tag("slow-4")
 final class PrintedCommandsIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The dashboard in a browser while its nodes freeze and die. */
-@Tag("platform")
+@Tag("slow-2")
 final class DashboardFailoverIT {
     private static final String TOKEN = "admin-token-0123456789";
 

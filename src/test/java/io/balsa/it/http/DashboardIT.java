@@ -124,7 +124,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void withoutAMajorityThePageSaysSoAndItsKeysAreStale() throws Exception {
         put(nodes.awaitLeader(), "kept", "v");
         browser.go(page(1) + "#/keys?prefix=kept");
@@ -151,7 +151,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void beforeALateFirstAnswerThePageIsNeutral() throws Exception {
         String slow = """
                 const send = fetch, late = new Promise(go => setTimeout(go, 1200));
@@ -174,7 +174,7 @@ final class DashboardIT {
 
     /** A browser has six connections to a node for all its tabs. */
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void eightTabsAllShowTheCluster() throws Exception {
         try {
             for (int tab = 0; tab < 8; tab++) {
@@ -193,7 +193,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void whatClientsStoreIsShownAsText() throws Exception {
         int leader = nodes.awaitLeader();
         put(leader, EVIL, "<b>v</b>");
@@ -209,7 +209,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void anAlarmIsShownWhileItLasts() throws Exception {
         int leader = nodes.awaitLeader();
         browser.go(page(leader));
@@ -232,7 +232,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void locksAreShownWhileClientsHoldThem() throws Exception {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");
@@ -253,7 +253,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void onAPhoneNothingIsCutOff() throws Exception {
         browser.width(360);
         try {
@@ -272,7 +272,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void theTimeLineIsReachedAndMovedByKeys() throws Exception {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");
@@ -290,7 +290,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SAME_THREAD) // the simulator has one for all
     void tracesOfTheSimulatorAreOpenedAndStepped() throws Exception {
         Path sound = folder.resolve("seed.jsonl");
@@ -345,7 +345,7 @@ final class DashboardIT {
     }
 
     @Test
-    @Tag("platform")
+    @Tag("slow-1")
     void aTraceIsDroppedAndWhatIsNoneIsRefused() throws Exception {
         browser.go(page(nodes.awaitLeader()));
         awaitSentence(" leads in term ");

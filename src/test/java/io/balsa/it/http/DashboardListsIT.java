@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The lists of the dashboard in a browser, with one node that shows nothing without a token. */
-@Tag("platform")
+@Tag("slow-5")
 final class DashboardListsIT {
     private static final String ADMIN = "admin-token-0123456789";
     private static final String READER = "reader-token-0123456789";

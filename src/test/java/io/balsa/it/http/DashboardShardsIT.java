@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The list of shards in a browser. */
-@Tag("platform")
+@Tag("slow-1")
 final class DashboardShardsIT {
     /** Fails on its only command. */
     public static final class Faulty extends TypedMachine<Integer> {

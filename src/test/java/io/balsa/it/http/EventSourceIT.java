@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The stream of events, read by a browser's EventSource, which never reconnects after an answer other than 200. */
-@Tag("platform")
+@Tag("slow-1")
 final class EventSourceIT {
     private static final int CONNECTING = 0;
     private static final int OPEN = 1;

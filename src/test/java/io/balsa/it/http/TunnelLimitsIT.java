@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever a client sends through a tunnel, a node with a small heap goes on serving the others. */
-@Tag("platform")
+@Tag("slow-2")
 final class TunnelLimitsIT {
     private static final byte[] KEY = "large".getBytes(UTF_8);
     private static final byte[] GET = new KvQuery.Get(KEY).encode();

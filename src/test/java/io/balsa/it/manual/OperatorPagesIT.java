@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages for operators show what their commands print for the three nodes in {@code conf}. */
-@Tag("platform")
+@Tag("slow-2")
 final class OperatorPagesIT {
     /** An answer of etcd 3.4, in place of the page's call of etcdctl. */
     private static final String ETCD = """

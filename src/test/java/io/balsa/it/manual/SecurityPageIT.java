@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Protects one node with the commands and settings of {@code security.md}. */
-@Tag("platform")
+@Tag("slow-3")
 final class SecurityPageIT {
     @TempDir
     private Path folder;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Host names that get their address late, or change it. A hosts file for the JVM takes the place of a name server. */
-@Tag("platform")
+@Tag("slow-3")
 final class HostNamesIT {
     /**
      * A node must start although its name has no address yet, as when a machine boots. Later it gets another address,

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of {@code members.md} for new addresses, with TLS, which adds the exchange of passes to them. */
-@Tag("platform")
+@Tag("light")
+@Tag("slow-2")
 final class MovedNodesIT {
     private static final CertificateAuthority AUTHORITY = new CertificateAuthority("moved");
     private static final byte[] COUNT = new KvCommand.Increment("count".getBytes(StandardCharsets.UTF_8), 1).encode();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node with 256 MB, and programs that send to its port what no node sends. A second later the node uses no more than
  * before. {@code -Dsecurity.frames=100000} is the long run.
  */
-@Tag("platform")
+@Tag("slow-5")
 final class PeerPortIT {
     private static final int FRAMES = Integer.getInteger("security.frames", 300);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes processes of the last release, without TLS, to the shared secret in the steps of {@code security.md}. */
-@Tag("platform")
+@Tag("slow-3")
 final class ProtectRunningClusterIT {
     private static final String OPT_OUT = "raft.anybody-on-the-network-may-do-anything";
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * one log line of each kind per minute, and the cluster keeps working.
  * {@code -Dsecurity.blobs=10000 -Dsecurity.connections=2000} is the long run.
  */
-@Tag("platform")
+@Tag("slow-3")
 final class SecurityIT {
     private static final int BLOBS = Integer.getInteger("security.blobs", 100);
     private static final int CONNECTIONS = Integer.getInteger("security.connections", 300);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * or less, and after a pause of the leader of 2 s all are served again within 10 s and have kept their locks.
  */
 @Timing
-@Tag("platform")
+@Tag("slow-2")
 final class SmallMachineIT {
     private static final int MILLICORES = 500;
     private static final Duration AFTER_START = Duration.ofMinutes(1);

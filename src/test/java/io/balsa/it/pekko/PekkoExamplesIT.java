@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The examples of balsa-pekko, as processes. */
-@Tag("platform")
+@Tag("slow-4")
 final class PekkoExamplesIT {
     @ParameterizedTest
     @CsvSource({

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * halves reach the nodes. {@code -Dbalsa.histories.rounds=10} adds histories in a random order.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
-@Tag("platform")
+@Tag("light")
 final class SplitHistoryIT {
     private static final int ROUNDS = Integer.getInteger("balsa.histories.rounds", 1);
     private static final int MEMBERS = 4;

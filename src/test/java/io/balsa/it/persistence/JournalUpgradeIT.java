@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a live query reads. Three leaders are killed: one among nodes of both releases, one as it raises the format level,
  * and one in version 2. A majority is always up, so neither a write nor the query may fail.
  */
-@Tag("platform")
+@Tag("slow-4")
 final class JournalUpgradeIT {
     private static final String MACHINE = "machines.journal = \"" + JournalMachine.class.getName() + "\"";
     private static final int ACCOUNTS = 6;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A modular program runs with the {@code module-info.java} of the manual, and without its lines learns them. */
-@Tag("platform")
+@Tag("slow-3")
 final class ModulePathIT {
     private static final String OF_CORE = "(balsa-core|pekko-(?!http|parsing)|scala|config|ssl|"
             + "jackson-(?!module-scala)|slf4j|agrona|reactive|asn|lz4).*";

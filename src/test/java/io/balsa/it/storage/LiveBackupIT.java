@@ -32,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup has nothing that was deleted or replaced before it. The texts are random, so compression hides none. */
-@Tag("platform")
+@Tag("light")
+@Tag("slow-1")
 final class LiveBackupIT {
     private static final String KEYS = "/api/v1/kv/";
 

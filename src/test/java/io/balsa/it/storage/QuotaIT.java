@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills nodes with default settings until they refuse, in each way, and empties them again. No node may end. {@code
  * -Dbalsa.quota.heaps=96m,256m,2g} starts a node for each heap. In a cluster, a full follower also gets a snapshot.
  */
-@Tag("platform")
+@Tag("slow-3")
 final class QuotaIT {
     private static final List<String> HEAPS =
             List.of(System.getProperty("balsa.quota.heaps", "96m").split(","));

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An auction in the main group and one in a shard, on three nodes whose clocks the test sets. */
-@Tag("platform")
+@Tag("light")
+@Tag("slow-1")
 final class ClusterDatesIT {
     private static final Instant END = Instant.parse("2020-05-01T20:00:00Z");
 

@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("platform")
+@Tag("light")
+@Tag("slow-5")
 final class ShardedTestClusterIT {
     /** Fails on every command. */
     public static final class Failing implements StateMachine {

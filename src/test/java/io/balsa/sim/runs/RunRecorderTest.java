@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recording does not change a run, and a recording shows what happened. */
-@Tag("platform")
+@Tag("slow-4")
 final class RunRecorderTest {
     private static final RunReduction SHORT = new RunReduction(Set.of(), Set.of(), Duration.ofSeconds(4));
 

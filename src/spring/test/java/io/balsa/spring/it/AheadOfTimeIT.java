@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** An AOT build fixes the beans. A mode that needs other ones is refused with that cause. */
-@Tag("platform")
+@Tag("slow-2")
 final class AheadOfTimeIT {
     private static final String ENDPOINTS = "balsa.client.endpoints=http://" + Apps.address();
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** DevTools closes the context and starts another in the same JVM, which needs the node's port and folder again. */
-@Tag("platform")
+@Tag("slow-5")
 final class DevToolsIT {
     @Test
     void aRestartFindsThePortFreeAndTheDataKept(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The signals take turns at the worst moments: at an instance in the middle of a job, and at the leader of the
  * cluster just before a tick.
  */
-@Tag("platform")
+@Tag("slow-5")
 final class ScheduledJobIT {
     private static final int SIGTERMS = Integer.getInteger("balsa.spring.rounds", 2);
     private static final int KILLS = Integer.getInteger("balsa.spring.rounds", 1);
