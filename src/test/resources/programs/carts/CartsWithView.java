@@ -16,6 +16,13 @@ public class CartsWithView extends Carts {
     @Override
     int entities() { return super.entities() + PLACES.size(); }
 
+    /** {@code offsets.txt} lies beside the backup. */
+    @Override
+    public void checkRestored() throws Exception {
+        folder = folder.getParent();
+        check();
+    }
+
     @Override
     public void check() throws Exception {
         super.check();

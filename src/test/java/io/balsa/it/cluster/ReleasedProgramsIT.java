@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.cli.InProcessClient;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
+import io.balsa.it.fixture.Timeouts;
 import io.balsa.released.Release;
 import io.balsa.released.StoredProgram;
 import java.io.ByteArrayOutputStream;
@@ -135,6 +136,8 @@ final class ReleasedProgramsIT {
     private void start(StoredProgram program, Path data, Map<String, Object> more) {
         for (String id : program.nodes()) {
             Map<String, Object> place = new HashMap<>(more);
+            place.putAll(Timeouts.elections());
+            place.put("raft.heartbeat-interval", "500 ms"); // up to 39 replicas share this JVM
             place.put("raft.node-id", id);
             place.put("raft.data-dir", data.toString());
             place.put("raft.peers", peers);
