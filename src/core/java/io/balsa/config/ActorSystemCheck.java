@@ -77,7 +77,7 @@ public final class ActorSystemCheck {
      * @throws BadConfigException when it does not
      */
     public static void requireClient(Config system) {
-        PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
+        ClassPath.requireCompatible();
         ActorSystemCheck check = new ActorSystemCheck(system);
         check.tls(PekkoSettings.isTls(system));
         check.throwIfInvalid(NEXT_FOR_CLIENTS);

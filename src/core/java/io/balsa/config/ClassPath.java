@@ -83,10 +83,7 @@ public final class ClassPath {
 
     /** Returns the same defaults without resolving references. The library caches them. */
     static Config unresolvedDefaults() {
-        JarVersions.requireEqual();
-        requireModules();
-        PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
-        requireSlf4j2();
+        requireCompatible();
         ClassLoader loader = loader();
         try {
             return requireLibraries(ConfigFactory.defaultReferenceUnresolved(loader));
@@ -94,6 +91,14 @@ public final class ClassPath {
             requireLibraries(ConfigFactory.parseResources(loader, REFERENCE)); // the files refer to each other
             throw unresolved;
         }
+    }
+
+    /** Refuses versions of libraries that would fail after the start. */
+    static void requireCompatible() {
+        JarVersions.requireEqual();
+        requireModules();
+        PekkoVersions.requireSupported(IncompatibleLibrariesException::new);
+        requireSlf4j2();
     }
 
     /** Call it before any class is used that has a logger. */
