@@ -10,7 +10,8 @@ read-only. bin/node.sh and bin/client.sh then use the archive, as long as the JD
 The nodes also run under load for half a minute, to create an ahead-of-time cache, unless you pass --no-aot.
 To stop using the archive, delete it, or set BALSA_ARCHIVE to an empty value.
 With --if-missing, the script does nothing if the archive exists or BALSA_ARCHIVE is set.
-Exit codes: 0 created, 2 usage or no Java, 6 no folder is writable, 70 a node or the client failed, 130 interrupted.
+Exit codes: 0 created, 2 usage or no Java, 6 no folder is writable or the jars are unfit, 70 a node or the client
+failed, 130 interrupted.
 A failed run leaves no incomplete file.
 END
 }
@@ -41,9 +42,13 @@ fail() {
 unset NODE_JAVA_OPTS CLIENT_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 for variable in $(env | sed -n 's/^\(RAFT_[A-Z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
 archive_folders
+remove_drafts
 for place in "$beside" "$cache"; do
     $always || [ ! -r "$place/client.jsa" ] || exit 0
 done
+outside=$("$java" -XX:TieredStopAtLevel=1 -Xlog:disable -cp "$jars" io.balsa.launcher.ArchivedJars)
+[ -z "$outside" ] ||
+    fail 6 "the Class-Path of a jar names $outside, whose changes an archive would hide" "move its jars into $lib"
 place=$beside
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] || place=$cache
 mkdir -p "$place" 2>/dev/null && [ -w "$place" ] ||
@@ -67,6 +72,14 @@ cd "$work"
 failed() {
     cat ./*.out >&2
     fail 70 "$1" "its output is above"
+}
+# Gives a draft its name. Java crashes on an archive with missing bytes, so the draft must be on disk first.
+publish() {
+    sync "$place/$1.$$" 2>/dev/null || sync
+    began_with=$key
+    archive_folders
+    [ "$key" = "$began_with" ] || fail 6 "the jars in $lib have changed meanwhile" "run this script again"
+    mv "$place/$1.$$" "$place/$1"
 }
 # Runs a program without an existing archive, and lists the classes that it loads.
 train() {
@@ -144,7 +157,7 @@ rm ./*.out
 cp classes "$place/classes" # for archives of other programs, which have another class path
 printf '%s\n' "$jars" >"$place/class-path" # for programs that use this archive
 cp node.jsa "$place/node.jsa.$$"
-mv "$place/node.jsa.$$" "$place/node.jsa"
+publish node.jsa
 # Node and client have the same class path, so one archive serves both.
 ln -sf node.jsa "$place/client.jsa"
 ls -l "$place/node.jsa"
@@ -189,5 +202,5 @@ stop
 "$java" -XX:+UseG1GC -Xmx512m --enable-native-access=ALL-UNNAMED -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
     -XX:AOTMode=create -XX:AOTConfiguration=profiles -XX:AOTCache="$place/node.aot.$$" -cp "$jars" >dump.out 2>&1 ||
     failed "Java has failed"
-mv "$place/node.aot.$$" "$place/node.aot"
+publish node.aot
 ls -l "$place/node.aot"

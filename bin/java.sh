@@ -40,11 +40,20 @@ checksum() {
     if command -v cksum >/dev/null; then cksum "$@"; else md5sum "$@"; fi | tr ' ' -
 }
 
-# Prints the size and date of each jar, by which Java accepts an archive; the second stat is that of macOS. All builds of
-# Balsa's jars have the same date, so their bytes count too.
+# Prints the size and date of each jar, by which Java accepts an archive; the second stat is that of macOS. Reproducible
+# builds can give other code the same size and date, so the bytes count too.
 describe_jars() {
-    if stat -c %s / >/dev/null 2>&1; then stat -L -c '%n %s %Y' "$lib"/*.jar; else stat -L -f '%N %z %m' "$lib"/*.jar; fi
-    checksum "$lib"/balsa*.jar
+    set -- "$lib"/*.[jJ][aA][rR]
+    if stat -c %s / >/dev/null 2>&1; then stat -L -c '%n %s %Y' "$@"; else stat -L -f '%N %z %m' "$@"; fi || true
+    for jar; do
+        shift
+        case ${jar##*/} in
+            # This jar has 100 MB. The list at its end, of less than 100 KB, has the checksum of each of its files.
+            rocksdbjni-*) tail -c 1000000 "$jar" | checksum ;;
+            *) set -- "$@" "$jar" ;;
+        esac
+    done
+    checksum "$@"
 }
 
 # Sets beside and cache, the two folders in which bin/cds.sh may keep class archives for this Java and these jars.
@@ -54,11 +63,23 @@ archive_folders() {
     cache=${XDG_CACHE_HOME:-${HOME:-/nowhere}/.cache}/balsa/cds-$key
 }
 
+# Removes the unfinished archives of processes that were killed. The name of a draft has the id of its process, which in
+# a container is the same at each start.
+remove_drafts() {
+    for draft in "$lib"/cds-*/*.*.[0-9]* "${cache%/*}"/cds-*/*.*.[0-9]*; do
+        [ -e "$draft" ] || continue
+        writer=${draft%.temp}
+        writer=${writer##*.}
+        { { [ "$writer" != $$ ] && kill -0 "$writer"; } || rm -f "$draft"; } 2>/dev/null || true
+    done
+}
+
 # find_archive node|client: sets archive to the class archive, or to nothing. BALSA_ARCHIVE names another one, or none.
 find_archive() {
     archive=${BALSA_ARCHIVE-}
     [ -z "${BALSA_ARCHIVE+set}" ] || return 0
     archive_folders
+    [ "$1" != node ] || remove_drafts
     # A node saves first.jsa by itself. The last one found wins.
     for found in "$cache/first.jsa" "$beside/first.jsa" "$cache/$1.jsa" "$beside/$1.jsa"; do
         [ ! -r "$found" ] || archive=$found

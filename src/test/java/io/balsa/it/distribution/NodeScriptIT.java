@@ -13,6 +13,7 @@ import io.balsa.model.NodeId;
 import io.balsa.storage.FileDisk;
 import io.balsa.storage.Storage;
 import io.balsa.storage.StorageOptions;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -160,6 +162,29 @@ final class NodeScriptIT {
         Path loaded = folder.resolve("loaded");
         Shell.run(Map.of("JAVA_OPTS", "-Xlog:class+load:file=" + loaded), home + "/bin/node.sh", "--version");
         assertThat(loaded).content().contains("io.balsa.launcher.Main source: shared objects file (top)");
+    }
+
+    /** Like a quota, the limit on the size of files fails a write although the disk has room. */
+    @Test
+    void aNodeThatCannotWriteItsArchiveStopsInOrderAndLeavesNothing() throws Exception {
+        assumeThat(Shell.run("sh", "-c", "command -v prlimit").code()).isZero();
+        Path home = install(Files.createDirectory(folder.resolve("full")));
+        Process node = start("full.log", home.resolve("bin/node.sh").toString(), conf(Ports.free()));
+        Waiting.await("the node is up", () -> said("full.log").contains(" is up: "));
+        assertThat(node.waitFor(10, TimeUnit.SECONDS))
+                .as("the shortest run that counts")
+                .isFalse();
+        assertThat(Shell.run("prlimit", "--fsize=5000000", "--pid=" + node.pid())
+                        .code())
+                .isZero();
+
+        node.destroy();
+
+        assertThat(exitOf(node)).as(said("full.log")).isZero();
+        assertThat(said("full.log")).contains("saving the class archive");
+        assertThat(home.resolve("lib").toFile().listFiles(File::isDirectory))
+                .singleElement(InstanceOfAssertFactories.FILE)
+                .isEmptyDirectory();
     }
 
     /** A service asks for the archives at each start, and its environment may name the data of a real node. */

@@ -103,9 +103,7 @@ final class StartScriptsIT {
         "BALSA_ARCHIVE=own.jsa,-XX:SharedArchiveFile=own.jsa"
     })
     void aNodePrefersTheAheadOfTimeCacheUnlessAnOptionRulesItOut(String variable, String expected) throws Exception {
-        String script = "home=$0; . \"$home/bin/java.sh\"; archive_folders; mkdir \"$beside\" && cd \"$beside\""
-                + " && touch node.jsa node.aot";
-        Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString());
+        createInArchiveFolder("node.jsa node.aot");
 
         assertThat(arguments("node.sh", variable))
                 .filteredOn(word -> word.matches("-XX:(AOT|Shared).*"))
@@ -136,8 +134,7 @@ final class StartScriptsIT {
 
     @Test
     void anArchiveIsOnlyForItsJavaAndTheBytesOfItsJars() throws Exception {
-        String script = "home=$0; . \"$home/bin/java.sh\"; archive_folders; mkdir \"$beside\"; : >\"$beside/node.jsa\"";
-        Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString());
+        createInArchiveFolder("node.jsa");
 
         assertThat(arguments("node.sh")).anyMatch(word -> word.endsWith("node.jsa"));
         assertThat(arguments("node.sh", "RELEASE=25.0.1+2"))
@@ -145,6 +142,39 @@ final class StartScriptsIT {
         assertThat(arguments("node.sh", "BALSA_ARCHIVE=")).noneMatch(word -> word.startsWith("-XX:SharedArchiveFile"));
         writeJar("new");
         assertThat(arguments("node.sh")).noneMatch(word -> word.startsWith("-XX:SharedArchiveFile"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop.jar", "my shop.JAR", "rocksdbjni-1.jar"})
+    void noCacheOutlivesAJarThatIsReplacedByOneOfTheSameSizeAndDate(String jar) throws Exception {
+        writeJar(jar, "old");
+        createInArchiveFolder("first.jsa node.jsa client.jsa node.aot");
+        assertThat(arguments("node.sh")).anyMatch(word -> word.startsWith("-XX:AOTCache"));
+
+        writeJar(jar, "new");
+
+        for (String script : List.of("node.sh", "client.sh")) {
+            assertThat(arguments(script)).noneMatch(word -> word.matches("-XX:(AOT|Shared).*"));
+        }
+    }
+
+    /** No process has an id above 2^22. */
+    @Test
+    void aNodeRemovesTheDraftsOfKilledProcessesEvenForOtherJars() throws Exception {
+        String growing = "node.aot." + ProcessHandle.current().pid();
+        Path folder = createInArchiveFolder("node.jsa first.jsa.9999999.temp node.aot.9999999 " + growing);
+        writeJar("new");
+
+        arguments("node.sh");
+
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("node.jsa", growing);
+    }
+
+    private Path createInArchiveFolder(String files) throws Exception {
+        String script = "home=$0; . \"$home/bin/java.sh\"; archive_folders; mkdir \"$beside\" && cd \"$beside\""
+                + " && touch $1 && printf %s \"$beside\"";
+        return Path.of(Shell.run(Map.of("JAVA_HOME", home.toString()), "sh", "-c", script, home.toString(), files)
+                .text());
     }
 
     /** BusyBox has no program {@code locale}, and its {@code ls} prints dates in the time zone of the caller. */
@@ -235,9 +265,13 @@ final class StartScriptsIT {
         assertThat(home.resolve("runs")).hasContent("run");
     }
 
-    /** All builds of a jar of Balsa have the same date. */
     private void writeJar(String bytes) throws Exception {
-        Path jar = Files.writeString(home.resolve("lib/balsa-core-1.jar"), bytes);
+        writeJar("balsa-core-1.jar", bytes);
+    }
+
+    /** All reproducible builds of a jar have the same date. */
+    private void writeJar(String name, String bytes) throws Exception {
+        Path jar = Files.writeString(home.resolve("lib").resolve(name), bytes);
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
     }
 
