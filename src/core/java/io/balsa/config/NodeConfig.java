@@ -217,10 +217,10 @@ public record NodeConfig(
         }
         boolean https = http.enabled() && http.access().tls();
         if (https || PekkoSettings.isTls(actorSystemConfig)) {
-            PekkoSettings.requireKeys(actorSystemConfig, Optional.of(settings.nodeId()));
+            PekkoSettings.requireKeys(actorSystemConfig, Optional.of(settings));
         }
         if (http.enabled()) {
-            PekkoSettings.requireTokens(actorSystemConfig, http);
+            PekkoSettings.requireTokens(actorSystemConfig, http, settings.dataDir());
         }
     }
 }

@@ -13,10 +13,13 @@ import io.balsa.model.OperatingSystem;
 import io.balsa.tls.TokenFile;
 import io.balsa.tls.keys.CertificateIdentity;
 import io.balsa.tls.keys.KeyFiles;
+import io.balsa.tls.keys.KnownKeys;
+import io.balsa.tls.keys.SecretHolder;
 import io.balsa.tls.keys.SharedSecret;
 import io.balsa.tls.keys.TlsFiles;
 import io.balsa.tls.keys.TlsSettings;
 import io.balsa.tls.keys.UnusableFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -174,15 +177,18 @@ public final class PekkoSettings {
      * Reads and checks the files of {@code raft.tls}.
      *
      * @param config a resolved and checked configuration with every {@code reference.conf}
-     * @param self the node that the certificate must name; empty for a client
+     * @param node the node that the certificate must name, and whose folder knows its secrets; empty for a client
      * @throws BadConfigException when they cannot be used
      */
-    public static void requireKeys(Config config, Optional<NodeId> self) {
+    public static void requireKeys(Config config, Optional<Settings> node) {
         TlsFiles tls = TlsSettings.of(config).files();
         ConfigReader configReader = ConfigFiles.reader(config, "configuration");
         try {
-            KeyFiles files = KeyFiles.read(tls);
-            self.filter(id -> !TlsSettings.hasSecret(config))
+            SecretHolder holder = SecretHolder.client();
+            node.ifPresent(settings -> holder.secrets().loadFrom(settings.dataDir()));
+            KeyFiles files = KeyFiles.read(tls, holder);
+            node.map(Settings::nodeId)
+                    .filter(id -> !TlsSettings.hasSecret(config))
                     .flatMap(id -> objection(files, id, config))
                     .ifPresent(why -> configReader.reject(tls.own().setting(), why));
         } catch (UnusableFileException unusable) {
@@ -211,10 +217,11 @@ public final class PekkoSettings {
      *
      * @throws BadConfigException when it cannot be used
      */
-    static void requireTokens(Config config, HttpSettings http) {
+    static void requireTokens(Config config, HttpSettings http, Path dataFolder) {
         ConfigReader configReader = ConfigFiles.reader(config, "configuration");
         try {
-            http.access().tokens().ifPresent(TokenFile::read);
+            KnownKeys known = new KnownKeys(KnownKeys.Kind.TOKEN).loadFrom(dataFolder);
+            http.access().tokens().ifPresent(file -> TokenFile.read(file, known));
         } catch (UnusableFileException unusable) {
             report(configReader, unusable);
         }

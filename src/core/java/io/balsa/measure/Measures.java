@@ -2,6 +2,7 @@ package io.balsa.measure;
 
 import io.balsa.InternalApi;
 import io.balsa.model.EffectReport;
+import io.balsa.model.SecretReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,6 +57,7 @@ public final class Measures {
     private final LabelledCounter<String> refused = new LabelledCounter<>();
     private final TimerDelays timers = new TimerDelays();
     private volatile Map<String, Instant> certificateEnds = Map.of();
+    private volatile Optional<SecretReport> secrets = Optional.empty();
     private volatile List<EffectReport> effects = List.of();
     private volatile long fullSince;
     private volatile boolean full;
@@ -203,6 +205,18 @@ public final class Measures {
     @InternalApi
     public Optional<Instant> certificateEnd(String use) {
         return Optional.ofNullable(certificateEnds.get(use));
+    }
+
+    /** Notes the shared secrets of the node. */
+    @InternalApi
+    public void secrets(Optional<SecretReport> report) {
+        secrets = report;
+    }
+
+    /** Returns the shared secrets of the node; empty if it has none, and in a shard. */
+    @InternalApi
+    public Optional<SecretReport> secrets() {
+        return secrets;
     }
 
     /** Sets the reports of the typed state machines. */

@@ -169,6 +169,7 @@ public final class Guardian extends AbstractBehavior<Guardian.Command> {
                 || (setup.http().isPresent() && config.http().access().asks())) {
             CredentialCheck check = new CredentialCheck(
                     config.settings().nodeId(),
+                    config.settings().dataDir(),
                     CredentialFiles.of(getContext().getSystem().classicSystem()),
                     setup.view().measures(),
                     setup.view()::setCredentialAlarms,

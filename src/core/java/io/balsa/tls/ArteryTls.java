@@ -42,7 +42,8 @@ public final class ArteryTls implements SSLEngineProvider {
         TlsSettings settings = TlsSettings.of(system.settings().config());
         this.system = system;
         this.clock = clock;
-        this.credentials = new Credentials(CredentialFiles.of(system).keys(), refusals);
+        CredentialFiles files = CredentialFiles.of(system);
+        this.credentials = new Credentials(files.keys(), refusals, files.secretsSeen());
         this.pendingHandshakes = new PendingHandshakes(system, settings.maxHandshakes(), settings.handshake());
         this.dialled = new DialledConnections(system);
         this.admitted = new AdmittedConnections(system, credentials, refusals);

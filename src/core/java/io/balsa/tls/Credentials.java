@@ -34,6 +34,7 @@ public final class Credentials {
     private static final Logger LOG = QueuedLogger.of(Credentials.class);
 
     private final RateLimitedLogger refusals;
+    private final SecretsSeen seen;
     private final ReloadedFiles<KeyFiles> files;
     private Ready ready;
 
@@ -41,7 +42,12 @@ public final class Credentials {
 
     /** Each instance has its own TLS sessions, so that none of HTTP is resumed at the port for nodes. */
     public Credentials(ReloadedFiles<KeyFiles> files, RateLimitedLogger refusals) {
+        this(files, refusals, new SecretsSeen());
+    }
+
+    Credentials(ReloadedFiles<KeyFiles> files, RateLimitedLogger refusals, SecretsSeen seen) {
         this.refusals = refusals;
+        this.seen = seen;
         this.files = files;
         this.ready = ready(files.get());
     }
@@ -138,7 +144,7 @@ public final class Credentials {
     private Ready ready(KeyFiles found) {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
-            TrustManager[] trust = {new LoggingTrustManager(found.trust(), refusals)};
+            TrustManager[] trust = {new LoggingTrustManager(found.trust(), refusals, seen)};
             context.init(found.keys().toArray(KeyManager[]::new), trust, new SecureRandom());
             return new Ready(found, context);
         } catch (GeneralSecurityException impossible) {

@@ -8,14 +8,17 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** Checks certificates like Java, and logs which one was refused and why, which Java does not. */
 final class LoggingTrustManager extends ForwardingTrustManager {
     private final RateLimitedLogger refusals;
+    private final SecretsSeen seen;
 
-    LoggingTrustManager(X509ExtendedTrustManager delegate, RateLimitedLogger refusals) {
+    LoggingTrustManager(X509ExtendedTrustManager delegate, RateLimitedLogger refusals, SecretsSeen seen) {
         super(delegate);
         this.refusals = refusals;
+        this.seen = seen;
     }
 
     @Override
     protected void check(Peer peer, Validation validation) throws CertificateException {
+        seen.note(peer);
         try {
             validation.run();
         } catch (CertificateException refusal) {

@@ -3,8 +3,10 @@ package io.balsa.tls;
 import io.balsa.InternalApi;
 import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.keys.CertificateIdentity;
+import io.balsa.tls.keys.KnownKeys;
 import io.balsa.tls.keys.ReloadedFiles;
 import io.balsa.tls.keys.TextFile;
+import io.balsa.tls.keys.TlsFile;
 import io.balsa.tls.keys.UnusableFileException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,8 +19,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -48,13 +53,14 @@ public final class TokenFile {
     }
 
     /**
-     * Reads a file.
+     * Reads a file as the successor of one with the known tokens, and updates those.
      *
      * @throws UnusableFileException when the file is missing or unreadable, or a line is invalid. The message has the
      *     number of the line, but not its content
      */
-    public static TokenFile read(Path file) {
+    public static TokenFile read(Path file, KnownKeys known) {
         List<Token> tokens = new ArrayList<>();
+        SortedMap<Integer, String> keys = new TreeMap<>();
         Map<String, Integer> lineOf = new HashMap<>();
         int number = 0;
         for (String line : lines(file)) {
@@ -63,11 +69,13 @@ public final class TokenFile {
                 Token token = token(file, number, line.strip());
                 warnIfRepeated(file, number, lineOf.put(HexFormat.of().formatHex(token.hash()), number));
                 tokens.add(token);
+                keys.put(number, keyIn(line.strip()));
             }
         }
         if (tokens.isEmpty()) {
             throw new UnusableFileException(KEY, file, "holds no token; write lines of the form ROLE NAME TOKEN");
         }
+        known.accept(new TlsFile(KEY, file), keys);
         return new TokenFile(tokens);
     }
 
@@ -76,9 +84,9 @@ public final class TokenFile {
      *
      * @throws UnusableFileException as {@link #read} does
      */
-    public static ReloadedFiles<TokenFile> reloaded(Path file, Duration interval) {
+    public static ReloadedFiles<TokenFile> reloaded(Path file, Duration interval, KnownKeys known) {
         return new ReloadedFiles<>(interval, List.of(file), before -> {
-            TokenFile tokens = read(file);
+            TokenFile tokens = read(file, known);
             before.ifPresent(old -> LOG.info("the tokens were reloaded"));
             return tokens;
         });
@@ -96,7 +104,7 @@ public final class TokenFile {
 
     private static List<String> lines(Path file) {
         try {
-            return TextFile.lines(file);
+            return TextFile.lines(new TlsFile(KEY, file));
         } catch (NoSuchFileException absent) {
             throw new UnusableFileException(
                     KEY, file, "is not there; write it with lines of the form ROLE NAME TOKEN, see security.md");
@@ -122,6 +130,13 @@ public final class TokenFile {
             throw new UnusableFileException(KEY, file, rule);
         }
         return new Token(owner, hash(words.group(3)));
+    }
+
+    /** Returns the token or the hash of a valid line. The case of a hash does not matter. */
+    private static String keyIn(String line) {
+        String word = line.split("\\s+", -1)[2];
+        Matcher hash = HASH.matcher(word);
+        return hash.matches() ? hash.group(1).toLowerCase(Locale.ROOT) : word;
     }
 
     /** The text shows no word of the line, because any of them may be the token. */

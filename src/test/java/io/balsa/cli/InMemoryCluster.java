@@ -352,7 +352,8 @@ final class InMemoryCluster implements Cluster, NodeAdmin {
     public CompletionStage<Condition> condition(String address) {
         long now = System.currentTimeMillis();
         return failure == null && !address.equals("a2")
-                ? answer(new Condition(1, leader, "1.0", now, -1, 10, 500, 900, List.of(), Optional.empty()))
+                ? answer(new Condition(
+                        1, leader, "1.0", now, -1, 10, 500, 900, List.of(), Optional.empty(), Optional.empty()))
                 : CompletableFuture.failedFuture(new UnavailableException("no answer"));
     }
 

@@ -59,6 +59,7 @@ final class GrowingMessagesTest {
             "AdminReply$MembersChanged.reason",
             "AdminReply$MembersChanged.discovery",
             "AdminReply$Condition.shortage",
+            "AdminReply$Condition.secrets",
             "AdminReply$Status.formats",
             "AdminReply$Status.replica",
             "AdminReply$Status.replica.digests.leftOut",

@@ -8,6 +8,7 @@ import io.balsa.model.History;
 import io.balsa.model.HistoryTag;
 import io.balsa.model.Lineage;
 import io.balsa.model.NodeId;
+import io.balsa.model.SecretReport;
 import io.balsa.model.Sender;
 import io.balsa.model.ShardOrder;
 import io.balsa.model.ShardSet;
@@ -242,7 +243,9 @@ public final class SampleMessages {
                         800,
                         9000,
                         List.of(new AdminReply.Refused("n2", "why", 70, 4)),
-                        Optional.of(new Alarm("short-of-cpu", false, "late", "give more"))),
+                        Optional.of(new Alarm("short-of-cpu", false, "late", "give more")),
+                        Optional.of(
+                                new SecretReport("a", List.of("a"), List.of(new SecretReport.Dialled("h:1", "b"))))),
                 new AdminReply.MembersChanged(1, 7, Optional.of(AdminReply.MembersChanged.Refusal.NO_QUORUM)));
     }
 

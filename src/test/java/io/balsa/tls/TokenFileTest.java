@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.tls.keys.CertificateIdentity;
+import io.balsa.tls.keys.KnownKeys;
 import io.balsa.tls.keys.UnusableFileException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,7 @@ final class TokenFileTest {
     @Test
     void aFileWithoutATokenIsRefused() {
         assertThatThrownBy(() -> read("# nobody yet\n")).hasMessageContaining("holds no token");
-        assertThatThrownBy(() -> TokenFile.read(folder.resolve("nowhere"))).hasMessageContaining("is not there");
+        assertThatThrownBy(() -> read(folder.resolve("nowhere"))).hasMessageContaining("is not there");
     }
 
     /** Windows editors write a byte order mark. */
@@ -84,10 +85,14 @@ final class TokenFileTest {
     void anotherEncodingIsNamed() throws IOException {
         Path file = Files.write(folder.resolve("tokens"), "\n# für alle".getBytes(StandardCharsets.ISO_8859_1));
 
-        assertThatThrownBy(() -> TokenFile.read(file)).hasMessageContaining("is no text in UTF-8");
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("is no text in UTF-8");
     }
 
     private TokenFile read(String text) throws IOException {
-        return TokenFile.read(Files.writeString(folder.resolve("tokens"), text));
+        return read(Files.writeString(folder.resolve("tokens"), text));
+    }
+
+    private static TokenFile read(Path file) {
+        return TokenFile.read(file, new KnownKeys(KnownKeys.Kind.TOKEN));
     }
 }

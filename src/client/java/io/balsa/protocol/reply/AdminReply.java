@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.InternalApi;
 import io.balsa.model.Entries;
 import io.balsa.model.EntryId;
+import io.balsa.model.SecretReport;
 import io.balsa.model.ShardSet;
 import java.util.List;
 import java.util.Map;
@@ -188,6 +189,7 @@ public sealed interface AdminReply {
      * @param maxSyncMicros longest duration of these syncs, µs
      * @param refused the peers whose messages it refuses
      * @param shortage present while it is short of CPU
+     * @param secrets present if it has a shared secret
      */
     record Condition(
             long request,
@@ -199,7 +201,8 @@ public sealed interface AdminReply {
             long meanSyncMicros,
             long maxSyncMicros,
             List<Refused> refused,
-            Optional<Alarm> shortage)
+            Optional<Alarm> shortage,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SecretReport> secrets)
             implements AdminReply {}
 
     /**

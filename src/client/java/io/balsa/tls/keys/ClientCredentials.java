@@ -27,6 +27,7 @@ public final class ClientCredentials {
 
     private static final String TOKEN_FILE = "raft.client.token-file";
 
+    private final SecretHolder holder = SecretHolder.client();
     private final Sources sources;
     private final Optional<ReloadedFiles<String>> token;
     private final Optional<ReloadedFiles<SSLContext>> context;
@@ -96,7 +97,7 @@ public final class ClientCredentials {
 
     private static String readToken(Path file) {
         try {
-            List<String> lines = TextFile.lines(file).stream()
+            List<String> lines = TextFile.lines(new TlsFile(TOKEN_FILE, file)).stream()
                     .map(String::strip)
                     .filter(line -> !line.isEmpty())
                     .toList();
@@ -114,9 +115,9 @@ public final class ClientCredentials {
         }
     }
 
-    private static SSLContext readContext(TlsFiles files) {
+    private SSLContext readContext(TlsFiles files) {
         if (files.secretFile().isSet()) {
-            KeyFiles issued = KeyFiles.read(files);
+            KeyFiles issued = KeyFiles.read(files, holder);
             return context(issued.keys().toArray(KeyManager[]::new), issued.trust());
         }
         Optional<OwnKey> own = files.hasOwn() ? Optional.of(ownKey(files)) : Optional.empty();

@@ -48,7 +48,7 @@ public record KeyFiles(
     /** @param holder the owner of the certificate, if that is made from a secret */
     public static KeyFiles read(TlsFiles files, SecretHolder holder) {
         if (files.secretFile().isSet()) {
-            SharedSecret secret = SharedSecret.read(files);
+            SharedSecret secret = SharedSecret.read(files, holder.secrets());
             OwnKey issued = secret.issue(holder);
             return new KeyFiles(issued.managers(), secret.trust(), issued.certificate(), holder.identity(), List.of());
         }

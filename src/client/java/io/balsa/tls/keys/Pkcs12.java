@@ -83,9 +83,7 @@ final class Pkcs12 {
 
     private static String firstLine(TlsFile file) {
         try {
-            return file.isSet()
-                    ? TextFile.lines(file.path()).stream().findFirst().orElse("")
-                    : "";
+            return file.isSet() ? TextFile.lines(file).stream().findFirst().orElse("") : "";
         } catch (IOException unread) {
             throw file.unreadable(unread);
         }

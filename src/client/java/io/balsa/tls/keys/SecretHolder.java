@@ -15,6 +15,7 @@ import java.util.List;
 public final class SecretHolder {
     private final CertificateIdentity identity;
     private final List<String> hosts;
+    private final KnownKeys secrets = new KnownKeys(KnownKeys.Kind.SECRET);
     private KeyPair key;
 
     /** @param hosts names and addresses, for HTTPS clients that have only the authority's certificate */
@@ -26,6 +27,11 @@ public final class SecretHolder {
     /** Every client has the same name, because a name that the holder chooses would prove nothing in the audit log. */
     public static SecretHolder client() {
         return new SecretHolder(new CertificateIdentity(CertificateIdentity.Kind.ADMIN, "secret-holder"), List.of());
+    }
+
+    /** Returns the secrets that this process has accepted last. */
+    public KnownKeys secrets() {
+        return secrets;
     }
 
     CertificateIdentity identity() {

@@ -12,10 +12,11 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -82,7 +83,7 @@ public final class SharedSecret {
      */
     public static String authoritiesInPem(Path file) throws CertificateEncodingException {
         StringBuilder pem = new StringBuilder();
-        for (X509Certificate authority : read(new TlsFile(SETTING, file)).certificates()) {
+        for (X509Certificate authority : of(secrets(new TlsFile(SETTING, file))).certificates()) {
             pem.append("-----BEGIN CERTIFICATE-----\n")
                     .append(Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(authority.getEncoded()))
                     .append("\n-----END CERTIFICATE-----\n");
@@ -93,22 +94,31 @@ public final class SharedSecret {
     /** @throws UnusableFileException when the file cannot be used, or is not the only source of keys */
     public static SharedSecret read(TlsFiles files) {
         files.requireSecretAlone();
-        return read(files.secretFile());
+        return of(secrets(files.secretFile()));
     }
 
-    private static SharedSecret read(TlsFile file) {
-        return new SharedSecret(secrets(file).stream()
+    /** Reads the file as the successor of one with the known secrets, and updates those. */
+    static SharedSecret read(TlsFiles files, KnownKeys known) {
+        files.requireSecretAlone();
+        SortedMap<Integer, String> secrets = secrets(files.secretFile());
+        known.accept(files.secretFile(), secrets);
+        return of(secrets);
+    }
+
+    private static SharedSecret of(SortedMap<Integer, String> secrets) {
+        return new SharedSecret(secrets.values().stream()
                 .map(secret -> new SecretAuthority(secret.getBytes(StandardCharsets.US_ASCII)))
                 .toList());
     }
 
-    private static List<String> secrets(TlsFile file) {
+    /** Returns the secrets by the numbers of their lines. */
+    private static SortedMap<Integer, String> secrets(TlsFile file) {
         List<String> lines = lines(file);
-        List<String> secrets = new ArrayList<>();
+        SortedMap<Integer, String> secrets = new TreeMap<>();
         for (int index = 0; index < lines.size(); index++) {
             String line = lines.get(index).strip();
             if (isRandom(decode(line))) {
-                secrets.add(line);
+                secrets.put(index + 1, line);
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 throw file.unusable("has a weak secret in line " + (index + 1) + ": a secret is 32 random bytes, as 64"
                         + " hexadecimal digits or 44 characters of Base64, and never a password; " + MAKE);
@@ -124,7 +134,7 @@ public final class SharedSecret {
 
     private static List<String> lines(TlsFile file) {
         try {
-            return TextFile.lines(file.read());
+            return TextFile.lines(file);
         } catch (NoSuchFileException absent) {
             if (decode(file.path().toString().strip()).length > 0) {
                 throw new UnusableFileException(SETTING, "***", "is a secret; name the file that holds it instead");

@@ -7,8 +7,6 @@ import io.balsa.model.ByteOrderMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Reads short text files that people write. Another encoding than UTF-8 is a {@link CharacterCodingException}. */
@@ -16,12 +14,9 @@ import java.util.List;
 public final class TextFile {
     private TextFile() {}
 
-    public static List<String> lines(Path file) throws IOException {
-        return lines(Files.readAllBytes(file));
-    }
-
-    static List<String> lines(byte... bytes) throws CharacterCodingException {
-        ByteBuffer text = ByteBuffer.wrap(ByteOrderMark.strip(bytes));
+    /** @throws UnusableFileException when the file is too large */
+    public static List<String> lines(TlsFile file) throws IOException {
+        ByteBuffer text = ByteBuffer.wrap(ByteOrderMark.strip(file.read()));
         return UTF_8.newDecoder().decode(text).toString().lines().toList();
     }
 }

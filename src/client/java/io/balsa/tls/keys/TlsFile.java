@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * A file of {@code raft.tls}, with the setting that names it.
+ * A file of keys, certificates or tokens, with the setting that names it.
  *
  * @param path empty when the setting is not set
  */
@@ -38,7 +38,8 @@ public record TlsFile(String setting, Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MOST_BYTES + 1);
             if (bytes.length > MOST_BYTES) {
-                throw unusable("has more than 16 MiB, so it is no file of keys or certificates; check the path");
+                throw unusable(
+                        "has more than 16 MiB, so it is no file of keys, certificates or tokens; check the path");
             }
             return bytes;
         }

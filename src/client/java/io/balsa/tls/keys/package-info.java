@@ -7,6 +7,7 @@
  *       would refuse the certificate.
  *   <li>{@link io.balsa.tls.keys.SharedSecret} is another source of the same keys: {@code SecretAuthority} derives an
  *       authority from it, with which each process signs its own certificate.
+ *   <li>{@link io.balsa.tls.keys.KnownKeys} tells a slip in a file of secrets or tokens from a new key.
  *   <li>{@link io.balsa.tls.keys.CertificateIdentity} is the owner of a certificate or token.
  * </ul>
  */

@@ -41,7 +41,8 @@ public final class AdminAnswers {
                         TimeUnit.NANOSECONDS.toMicros(syncs.mean()),
                         TimeUnit.NANOSECONDS.toMicros(syncs.largest()),
                         admission.refused(),
-                        ProcessorCheck.shortage(measures, now)));
+                        ProcessorCheck.shortage(measures, now),
+                        measures.secrets()));
     }
 
     public void refuseForeign(AdminRequest request) {

@@ -8,6 +8,8 @@ import io.balsa.threads.QueuedLogger;
 import io.balsa.tls.CredentialAlarms;
 import io.balsa.tls.CredentialFiles;
 import io.balsa.tls.keys.CertificateEnd;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,11 +35,13 @@ public final class CredentialCheck {
     private static final Duration LONGEST_SILENCE = Duration.ofHours(1);
 
     private final NodeId node;
+    private final Path folder;
     private final CredentialFiles files;
     private final Measures measures;
     private final Consumer<List<Alarm>> alarms;
     private final InstantSource clock;
     private Instant remindedAt;
+    private boolean hasFailedToSave;
 
     /** The only message of the actor. */
     public enum Tick {
@@ -45,11 +49,18 @@ public final class CredentialCheck {
     }
 
     /**
+     * @param folder the data folder of the node
      * @param alarms receives, after each check, all alarms that are raised
      */
     public CredentialCheck(
-            NodeId node, CredentialFiles files, Measures measures, Consumer<List<Alarm>> alarms, InstantSource clock) {
+            NodeId node,
+            Path folder,
+            CredentialFiles files,
+            Measures measures,
+            Consumer<List<Alarm>> alarms,
+            InstantSource clock) {
         this.node = node;
+        this.folder = folder;
         this.files = files;
         this.measures = measures;
         this.alarms = alarms;
@@ -76,13 +87,27 @@ public final class CredentialCheck {
         List<Alarm> raised = CredentialAlarms.of(certificates, files.refusals(), now);
         measures.certificateEnds(certificates.stream()
                 .collect(Collectors.toMap(one -> one.use().label(), CertificateEnd::until, CredentialCheck::earlier)));
+        measures.secrets(files.secrets());
         alarms.accept(raised);
+        saveKnownKeys();
         if (raised.isEmpty()) {
             remindedAt = now;
         } else if (Duration.between(remindedAt, now).abs().compareTo(silence(certificates, now)) >= 0) {
             remindedAt = now;
             raised.forEach(alarm -> LOG.warn(
                     "{} still has the alarm {}: {}; {}", node, alarm.name(), alarm.problem(), alarm.nextStep()));
+        }
+    }
+
+    private void saveKnownKeys() {
+        try {
+            files.saveKnownKeys(folder);
+            hasFailedToSave = false;
+        } catch (IOException failure) {
+            if (!hasFailedToSave) {
+                LOG.warn("{} cannot note its keys in {}, and keeps trying: {}", node, folder, failure.toString());
+            }
+            hasFailedToSave = true;
         }
     }
 

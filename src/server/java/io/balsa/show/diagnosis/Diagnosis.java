@@ -44,7 +44,8 @@ public record Diagnosis(Optional<ClusterView> view, List<Finding> findings, Map<
             findings.addAll(silence(asked, probeResults, living));
         } else {
             ClusterView seen = ClusterView.of(asked, answers);
-            findings.addAll(new MemberChecks(seen, probeResults, living, thresholds).check());
+            List<Finding> ofMembers = new MemberChecks(seen, probeResults, living, thresholds).check();
+            findings.addAll(new SecretChecks(seen, probeResults.values()).addTo(ofMembers));
             findings.addAll(StoreChecks.check(seen));
             RaisedAlarm.in(seen).forEach(alarm -> findings.add(Finding.of(alarm)));
             view = Optional.of(seen);

@@ -68,6 +68,9 @@ public record Finding(
         // A member may be unreachable, because it or a node's settings name another address than the recorded one.
         // [Complete the move](members.md#moving-to-other-addresses), or correct `raft.peers`.
         ADDRESS_DIFFERS(Scope.GROUP),
+        // A node has other secrets than the rest. Give it the same file before the next step of a
+        // [rotation](security.md#rotating-the-secret).
+        SECRETS_DIFFER(Scope.NODE),
         // A member does not respond to the client or to Prometheus. Start it, or read its log.
         NODE_DOWN(Scope.NODE),
         // [Give the node more CPU](deploy.md#cores). Right after a start, the finding may clear by itself.

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Merges the findings of the shards, so that neither their number nor their length grows with the shards. */
 final class ShardFindings {
     private static final Set<Kind> UNREACHABLE =
-            EnumSet.of(Kind.NODE_DOWN, Kind.NO_ANSWER, Kind.CUT_OFF, Kind.WRONG_ENTRY);
+            EnumSet.of(Kind.NODE_DOWN, Kind.NO_ANSWER, Kind.CUT_OFF, Kind.WRONG_ENTRY, Kind.SECRETS_DIFFER);
 
     private static final String OTHERS = "; for each other shard, see client.sh --group SHARD diagnose";
 

@@ -87,6 +87,7 @@ public final class SampleFrames implements TunnelReader.Receiver {
                         5,
                         6,
                         List.of(new AdminReply.Refused("m", "why", 7, 8)),
+                        Optional.empty(),
                         Optional.empty()),
                 new AdminReply.LogPage(1, 2, 3, 4, new byte[] {5}),
                 new AdminReply.Transferred(1, 2, Optional.empty(), Optional.of("why")),

@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -126,6 +128,35 @@ final class SharedSecretIT {
             assertThat(wrong.err()).contains("it has another secret").doesNotContain(next.strip());
             assertThat(without.err()).contains("--secret-file");
         }
+    }
+
+    @Test
+    void diagnoseNamesANodeThatHasMissedARotationBeforeAndAfterItIsCutOff() throws Exception {
+        Path forgotten = Files.writeString(folder.resolve("forgotten"), old);
+        start(3, Map.of());
+        nodes.crash(3);
+        nodes.start(3, Map.of(SharedSecret.SETTING, forgotten.toString()));
+
+        rotateTo(old + next);
+        awaitDiagnosis(https(1), "secrets-differ +node-3 .* it signs with .*each of node-1, node-2 ");
+
+        rotateTo(next);
+        awaitDiagnosis(https(1), "secrets-differ +node-3 .* it does not answer");
+        assertThat(awaitDiagnosis(nodes.endpoint(1), "secrets-differ +node-3 .* it does not answer"))
+                .doesNotContain("no-answer", "node-down");
+
+        Files.writeString(forgotten, next);
+        awaitDiagnosis(https(1), "\\A(?!(?s).*(secrets-differ|no-answer|node-down))\\S");
+    }
+
+    private String awaitDiagnosis(String endpoint, String pattern) throws Exception {
+        AtomicReference<String> said = new AtomicReference<>();
+        Waiting.await("diagnose says " + pattern, () -> {
+            said.set(nodes.verb("--endpoints", endpoint, "--secret-file", file.toString(), "diagnose")
+                    .text());
+            return Pattern.compile(pattern).matcher(said.get()).find();
+        });
+        return said.get();
     }
 
     /** The witnesses show when each node has closed connections. Those between nodes must stay open. */

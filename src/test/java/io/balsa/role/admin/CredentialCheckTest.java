@@ -58,7 +58,7 @@ final class CredentialCheckTest {
                         CertificateAuthority.password(file("password")).toString()))
                 .withFallback(ConfigFactory.defaultReference()));
         files.keys();
-        check = new CredentialCheck(NodeId.of("n1"), files, measures, alarms -> raised = alarms, () -> now);
+        check = new CredentialCheck(NodeId.of("n1"), folder, files, measures, alarms -> raised = alarms, () -> now);
     }
 
     private Path file(String name) {

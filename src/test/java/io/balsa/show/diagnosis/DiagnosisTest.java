@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.RefusedException;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.EntryId;
+import io.balsa.model.SecretReport;
 import io.balsa.protocol.reply.AdminReply.Condition;
 import io.balsa.protocol.reply.AdminReply.FormatLevels;
 import io.balsa.protocol.reply.AdminReply.Peer;
@@ -68,6 +69,33 @@ final class DiagnosisTest {
     }
 
     @Test
+    void aNodeThatLacksTheAppendedSecretIsNamedWhileAllStillWorks() {
+        List.of("1", "2", "3").forEach(number -> useSecrets(number, "old", "new"));
+        assertThat(found()).isEmpty();
+
+        useSecrets("2", "old");
+
+        assertThat(found()).containsExactly(Kind.SECRETS_DIFFER);
+        assertThat(only(Kind.SECRETS_DIFFER).where()).isEqualTo("n2");
+    }
+
+    @Test
+    void aSilenceDuringARotationIsNotBlamedOnTheProcessorAlone() {
+        List.of("1", "3").forEach(number -> useSecrets(number, "new", "old"));
+        silence("a2");
+        listening.add("a2");
+
+        assertThat(only(Kind.NO_ANSWER).next()).startsWith("it may lack the new secret");
+    }
+
+    private void useSecrets(String number, String... all) {
+        Optional<SecretReport> secrets = Optional.of(new SecretReport(all[0], List.of(all), List.of()));
+        conditions.put(
+                "a" + number,
+                new Condition(1, "n" + number, "1.0", NOW, -1, 10, 500, 900, List.of(), Optional.empty(), secrets));
+    }
+
+    @Test
     void aNodeThatIsDownIsOneFindingWithTheTimeSinceItWasHeard() {
         silence("a2");
         statuses.put("a1", status("n1", "Leader", 5000, voters("quiet", 42_000)));
@@ -112,7 +140,8 @@ final class DiagnosisTest {
     @Test
     void aShortageOfProcessorTimeIsReportedInTheWordsOfTheNode() {
         Optional<Alarm> shortage = Optional.of(new Alarm("short-of-cpu", false, "late", "give more"));
-        conditions.put("a2", new Condition(1, "n2", "1.0", NOW, -1, 10, 500, 900, List.of(), shortage));
+        conditions.put(
+                "a2", new Condition(1, "n2", "1.0", NOW, -1, 10, 500, 900, List.of(), shortage, Optional.empty()));
 
         assertThat(diagnose().findings()).containsExactly(Finding.of(Kind.SHORT_OF_CPU, "n2", "late", "give more"));
     }
@@ -184,9 +213,17 @@ final class DiagnosisTest {
 
     @Test
     void findsFullAndSlowDisksAndASingleLongSync() {
-        conditions.put("a1", new Condition(1, "n1", "1.0", NOW, 5000, 10, 500, 900, List.of(), Optional.empty()));
-        conditions.put("a2", new Condition(1, "n2", "1.0", NOW, -1, 10, 150_000, 160_000, List.of(), Optional.empty()));
-        conditions.put("a3", new Condition(1, "n3", "1.0", NOW, -1, 10, 500, 1_500_000, List.of(), Optional.empty()));
+        conditions.put(
+                "a1",
+                new Condition(1, "n1", "1.0", NOW, 5000, 10, 500, 900, List.of(), Optional.empty(), Optional.empty()));
+        conditions.put(
+                "a2",
+                new Condition(
+                        1, "n2", "1.0", NOW, -1, 10, 150_000, 160_000, List.of(), Optional.empty(), Optional.empty()));
+        conditions.put(
+                "a3",
+                new Condition(
+                        1, "n3", "1.0", NOW, -1, 10, 500, 1_500_000, List.of(), Optional.empty(), Optional.empty()));
 
         assertThat(found()).containsExactly(Kind.DISK_FULL, Kind.SLOW_DISK, Kind.SLOW_DISK);
         assertThat(only(Kind.DISK_FULL).age()).isEqualTo("5 s");
@@ -337,11 +374,23 @@ final class DiagnosisTest {
     }
 
     private static Condition condition(String id, String version, long ahead) {
-        return new Condition(1, id, version, NOW + ahead, -1, 10, 500, 900, List.of(), Optional.empty());
+        return new Condition(
+                1, id, version, NOW + ahead, -1, 10, 500, 900, List.of(), Optional.empty(), Optional.empty());
     }
 
     private static Condition refusing(Refused refused) {
-        return new Condition(1, "n", "1.0", NOW, -1, 10, 500, 900, new ArrayList<>(List.of(refused)), Optional.empty());
+        return new Condition(
+                1,
+                "n",
+                "1.0",
+                NOW,
+                -1,
+                10,
+                500,
+                900,
+                new ArrayList<>(List.of(refused)),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static Status status(String id, String role, long last, List<Peer> peers) {
