@@ -1,14 +1,14 @@
 package io.balsa.persistence;
 
-import static io.balsa.persistence.Stages.join;
-
 import com.typesafe.config.Config;
 import io.balsa.persistence.machine.Entry.Payload;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.ExtensionId;
@@ -124,11 +124,16 @@ final class JdbcPlugin implements AutoCloseable {
     }
 
     private static <T> T await(CompletionStage<T> stage) {
-        return join(stage.toCompletableFuture()
-                .orTimeout(MOST_MINUTES, TimeUnit.MINUTES)
-                .exceptionally(failure -> {
-                    throw OtherPlugins.failed(Stages.causeOf(failure));
-                }));
+        try {
+            return stage.toCompletableFuture().get(MOST_MINUTES, TimeUnit.MINUTES);
+        } catch (ExecutionException e) {
+            throw OtherPlugins.failed(e.getCause());
+        } catch (TimeoutException e) {
+            throw OtherPlugins.failed(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw OtherPlugins.failed(e);
+        }
     }
 
     /** One of the methods is private: the page of a query for durable states. */
