@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -218,6 +219,22 @@ final class RocksCompactionTest {
         purge();
 
         assertThat(filesWith(List.of(key(KEYS), value(KEYS, 0)))).isEmpty();
+    }
+
+    /** The shortest key between two blocks, which an index might use, is the removed one. */
+    @Test
+    void noIndexNamesARemovedKeyByChance() throws IOException {
+        List<byte[]> keys = Stream.of("1", "2", "3")
+                .map(digit -> (text(key(KEYS)) + digit).getBytes(ISO_8859_1))
+                .toList();
+        write(keys.stream()
+                .map(key -> new Entry(key, Pairs.noise(random, 20_000)))
+                .toList());
+        write(List.of(new Entry(keys.get(1), Engine.DELETED)));
+
+        purge();
+
+        assertThat(filesWith(List.of(keys.get(1)))).isEmpty();
     }
 
     @Test
