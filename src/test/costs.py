@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Prints what the tests of the last .ci/run have cost: for each package, and for the dearest classes.
+After bin/soak.sh platforms, the last table compares the fifths of the slow tests.
 
     src/test/costs.py [CLASSES]
 
@@ -9,6 +10,9 @@ Processor time includes the processes that a test starts. The tests of the Sprin
 import collections
 import pathlib
 import sys
+
+sys.dont_write_bytecode = True
+import slow
 
 FOLDER = pathlib.Path(__file__).resolve().parents[2] / "target/tests/costs"
 
@@ -41,6 +45,8 @@ def main():
     table("class", summed(rows, lambda name: name), int(sys.argv[1]) if sys.argv[1:] else 40)
     table("package", summed(rows, package), None)
     table("kind", summed(rows, lambda name: "it" if name.startswith("it.") else "other"), None)
+    tags = {name.split("#")[0]: f"slow-{fifth}" for name, fifth in slow.tests().items()}
+    table("fifth", summed(rows, lambda name: tags.get(name.split(".")[-1], "none")), None)
 
 
 if __name__ == "__main__":
