@@ -8,6 +8,7 @@ import io.balsa.it.fixture.NamedNodes;
 import io.balsa.it.fixture.Ports;
 import io.balsa.it.fixture.Shell;
 import io.balsa.it.fixture.Timeouts;
+import io.balsa.it.fixture.Timing;
 import io.balsa.it.fixture.Waiting;
 import io.balsa.kv.KeyValueMachine;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Host names that get their address late, or change it. A hosts file for the JVM takes the place of a name server. */
+@Timing
 @Tag("slow-3")
 final class HostNamesIT {
     /**
