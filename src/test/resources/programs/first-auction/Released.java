@@ -57,6 +57,7 @@ public final class Released implements StoredProgram {
         Raft raft = nodes.get(0);
         try (Connection http = Connection.open(ConfigFactory.parseString("raft.client { timeout = 60 s, endpoints = [\"" + endpoint + "\"] }"))) {
             TypedClient main = TypedClient.of(raft.machine("house"));
+            eventually("the main group answers", () -> join(main.readers()).newest() > 0);
             Sharded lots = new Sharded(join(http.shards("lots"))), invoices = new Sharded(join(raft.shards("invoices")));
             Shards tenants = join(raft.shards("tenants"));
 
