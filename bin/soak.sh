@@ -92,6 +92,7 @@ seeds() {
     longer EvenSeedsTest sim.many=true
     longer EffectSeedsTest simulation.seeds=500
     longer DeadlineSeedsTest sim.deadlines=500
+    longer PurgeSeedsTest sim.purges=500
     longer ShardSeedsTest sim.shards=500
     longer FormerReplicaTest,ShardMovesTest,ShardsTest sim.objects=false
     longer RedoSeedsTest sim.redo=5000

@@ -167,6 +167,13 @@ groups:
         annotations:
           summary: 'A state of {{ $labels.cluster }} would not come back from a snapshot (group {{ or $labels.exported_group $labels.group }})'
           description: 'The log grows. Run bin/client.sh diagnose.'
+      - alert: BalsaPurgeOverdue
+        expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="purge-overdue"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Deleted data stays in the files of {{ $labels.cluster }} (group {{ or $labels.exported_group $labels.group }})'
+          description: 'A purge is late, fails, or must not run. Run bin/client.sh diagnose.'
       - alert: BalsaQuotaExceeded
         expr: max by (job, namespace, app, cluster, group, exported_cluster, exported_group) (raft_alarm{alarm="quota-exceeded"}) == 1
         labels: {severity: critical}

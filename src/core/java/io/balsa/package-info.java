@@ -124,7 +124,7 @@
  *   a follower skips the files that it has      storage.PackedSnapshot, storage.IncomingFiles
  *   a file is damaged, or disk space is low     machine.disk has StoreHost and StoreFileCheck;
  *                                               role.replica.Refill#onDamage
- *   deleted data leaves all files               role.replica.Purge; storage.LogPurge; client.GroupPurge
+ *   deleted data leaves all files               role.replica.Purge, PurgeSchedule; storage.LogPurge; client.GroupPurge
  *   a query runs on another thread              machine.query.BackgroundQueries
  *   the key-value store moves to disk or back   kv.KvPlacement; role.replica.Quotas says which quota applies
  *

@@ -11,19 +11,26 @@ public final class LogGapException extends RuntimeException {
 
     private final long firstMissing;
     private final long firstAvailable;
+    private final long lastCommand;
 
-    LogGapException(long firstMissing, long firstAvailable) {
+    LogGapException(long firstMissing, long firstAvailable, long lastCommand) {
         this(
                 firstMissing,
                 firstAvailable,
+                lastCommand,
                 "a snapshot has replaced the entries " + firstMissing + " to " + (firstAvailable - 1)
                         + ": query the present state, and go on after the index of that answer."
-                        + " A larger raft.snapshot.retain-size keeps more entries");
+                        + " Both raft.snapshot.retain-size and raft.purge-within limit the log");
     }
 
     @InternalApi
     public LogGapException(long firstMissing, long firstAvailable, String message) {
+        this(firstMissing, firstAvailable, firstAvailable - 1, message);
+    }
+
+    private LogGapException(long firstMissing, long firstAvailable, long lastCommand, String message) {
         super(message);
+        this.lastCommand = lastCommand;
         this.firstMissing = firstMissing;
         this.firstAvailable = firstAvailable;
     }
@@ -53,5 +60,11 @@ public final class LogGapException extends RuntimeException {
     /** Returns the index of the oldest entry that a server still had; in another generation, {@link #firstMissing}. */
     public long firstAvailable() {
         return firstAvailable;
+    }
+
+    /** Returns the last missing entry that may have a command for the subscriber. */
+    @InternalApi
+    public long lastCommand() {
+        return lastCommand;
     }
 }

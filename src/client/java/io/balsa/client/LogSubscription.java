@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.InternalApi;
 import io.balsa.client.delivery.Outcome;
 import io.balsa.model.Entries;
 import io.balsa.model.LogEntry;
@@ -35,10 +36,17 @@ import java.util.function.Consumer;
  * <p>These are the entries of the log, not their effects. A command that a client has repeated may be in two entries
  * although it was applied once, and a command of an expired session was not applied at all. To learn what has
  * happened, let a typed machine emit events, and read those.
+ *
+ * <p>If a snapshot has replaced the next entries, and none of them was an applied command, the subscription continues
+ * after them.
  */
 public final class LogSubscription implements AutoCloseable {
     private final Connection connection;
     private final Optional<String> machine;
+
+    /** The state machine whose dropped commands are a gap; empty for all. */
+    private final Optional<String> wanted;
+
     private final long first;
     private final Consumer<String> onConnectionClosed = this::end;
     private final Deque<Block> received = new ArrayDeque<>();
@@ -59,9 +67,10 @@ public final class LogSubscription implements AutoCloseable {
     /** Entries that have arrived. They are confirmed to the node when the reader has taken them. */
     private record Block(Entries entries, CompletableFuture<Void> taken) {}
 
-    private LogSubscription(Connection connection, long from, Optional<String> machine) {
+    private LogSubscription(Connection connection, long from, Optional<String> machine, Optional<String> wanted) {
         this.connection = connection;
         this.machine = machine;
+        this.wanted = wanted;
         this.first = from;
         this.next = from;
     }
@@ -70,10 +79,21 @@ public final class LogSubscription implements AutoCloseable {
      * @param machine the named machine whose commands are wanted; empty for all entries
      */
     static LogSubscription open(Connection connection, long from, Optional<String> machine) {
+        return open(connection, from, machine, machine);
+    }
+
+    /** Subscribes to all entries, but has a gap only for a dropped command of this state machine. */
+    @InternalApi
+    public static LogSubscription forCommandsOf(String machine, Connection connection, long from) {
+        return open(connection, from, Optional.empty(), Optional.of(machine));
+    }
+
+    private static LogSubscription open(
+            Connection connection, long from, Optional<String> machine, Optional<String> wanted) {
         if (from < 1) {
             throw new IllegalArgumentException("the log has no index " + from + ": its first entry has index 1");
         }
-        LogSubscription subscription = new LogSubscription(connection, from, machine);
+        LogSubscription subscription = new LogSubscription(connection, from, machine, wanted);
         connection.runtime().lifetime().addListener(subscription.onConnectionClosed);
         subscription.subscribe();
         return subscription;
@@ -110,7 +130,7 @@ public final class LogSubscription implements AutoCloseable {
      * Returns the next entries as soon as there are any, or an empty list when the wait is over. If you stop waiting
      * for the stage earlier, cancel it: the next call then returns its entries.
      *
-     * @return fails with a {@link LogGapException} when a snapshot has replaced the next entry or the
+     * @return fails with a {@link LogGapException} when a snapshot has replaced the next command or the
      *     generation has changed, with a {@link
      *     RefusedException} when the nodes belong to another cluster or refuse this client, and with an {@link
      *     UnavailableException} when no node answers at the start, or the subscription or its client is closed. All
@@ -263,11 +283,25 @@ public final class LogSubscription implements AutoCloseable {
         if (generation.isPresent() && newest > generation.getAsLong()) {
             fail(LogGapException.otherGeneration(next, generation.getAsLong(), newest));
         } else if (oldestIndex > next) {
-            fail(new LogGapException(next, oldestIndex));
+            onDropped(servers, oldestIndex);
         } else if (hasRead && isAheadOf(servers)) {
             fail(LogGapException.ahead(next, oldestIndex(servers, 0)));
         } else {
             subscribe();
+        }
+    }
+
+    /** No server has the next entry. Each one that knows its dropped commands may prove that none is missing. */
+    private void onDropped(Collection<Status> servers, long oldestIndex) {
+        long lastCommand = servers.stream()
+                .filter(server -> server.applied() >= next)
+                .mapToLong(server -> server.lastDroppedCommand(wanted))
+                .reduce(oldestIndex - 1, Math::min);
+        if (lastCommand < next) {
+            next = oldestIndex;
+            subscribe();
+        } else {
+            fail(new LogGapException(next, oldestIndex, lastCommand));
         }
     }
 

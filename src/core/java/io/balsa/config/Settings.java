@@ -228,15 +228,26 @@ public record Settings(
      * @param quotaBytes {@code raft.quota}: how large this server lets the replicated state grow; 0 for no limit
      * @param verifyInterval {@code raft.verify.interval}: time between comparisons of the replicas; 0 for none
      * @param trustSnapshots {@code raft.verify.trust-snapshots}: whether snapshots that differ suspend a server
-     * @param purgeWithin {@code raft.purge-within}: how long deleted data may stay in files; 0 for no limit
      */
     @InternalApi
-    public record Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots, Duration purgeWithin) {
+    public record Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots, Purging purging) {
 
         /** The settings of a server that purges only on request. */
         public Replica(long quotaBytes, Duration verifyInterval, boolean trustSnapshots) {
-            this(quotaBytes, verifyInterval, trustSnapshots, Duration.ZERO);
+            this(quotaBytes, verifyInterval, trustSnapshots, new Purging(Duration.ZERO, false, false));
         }
+    }
+
+    /**
+     * @param within {@code raft.purge-within}: how long deleted data may stay in files; 0 for no limit
+     * @param isUndecided whether there is no limit only because the user has not chosen between one and a long log
+     * @param snapshotsAreWhole {@code raft.snapshot.restores-whole-state}
+     */
+    @InternalApi
+    public record Purging(Duration within, boolean isUndecided, boolean snapshotsAreWhole) {
+        /** The ways out of {@link #isUndecided}. */
+        public static final String CHOICE = "set raft.purge-within = 0 to keep the log with its deleted data, or a time"
+                + " such as 24 h, after which both are removed";
     }
 
     /**

@@ -123,15 +123,15 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     /**
      * Begins a segment, so that a {@link Compact} can drop all present entries. Answered by {@link Local.SegmentBegun}.
      *
-     * @param purge the run that needs an unused file; gets a {@link Local.PurgeStep} with the index before it instead
+     * @param purge the run that cuts the log; gets a {@link Local.PurgeStep} with the index before the cut instead
      */
     public record BeginSegment(Optional<Long> purge) implements Command {}
 
-    /**
-     * Removes the entries up to {@code index} from all files, including the redo log. A durable snapshot up to {@code
-     * covered} has all entries before the segment of {@link BeginSegment}. Answered by a {@link Local.PurgeStep}.
-     */
-    public record EndPurge(long run, long index, long covered) implements Command {}
+    /** Cuts the log like a {@link BeginSegment}, but later entries wait for the new file. */
+    public record CutNow(long run) implements Command {}
+
+    /** Removes the entries before a cut from all files and the redo log. Answered by a {@link Local.PurgeStep}. */
+    public record EndPurge(long run, long cut) implements Command {}
 
     /** Not answered. */
     public record SaveMark(Storage storage, PurgeMark mark) implements Command {}
@@ -208,11 +208,9 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
                 .onMessage(Truncate.class, this::onTruncate)
                 .onMessage(Restart.class, this::onRestart)
                 .onMessage(Compact.class, this::onCompact)
-                .onMessage(SaveCommitted.class, this::onSaveCommitted)
-                .onMessage(
-                        BeginSegment.class,
-                        begin -> maintain(new SegmentMaintenance.PrepareNow(
-                                begin.purge(), getContext().getSelf())))
+                .onMessage(SaveCommitted.class, save -> maintain(new SegmentMaintenance.SaveCommitted(save)))
+                .onMessage(BeginSegment.class, this::onBeginSegment)
+                .onMessage(CutNow.class, this::onCutNow)
                 .onMessage(Prepared.class, this::onPrepared)
                 .onMessage(EndPurge.class, this::onEndPurge)
                 .onMessage(SaveMark.class, save -> maintain(new SegmentMaintenance.SaveMark(save)))
@@ -281,18 +279,24 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
         return this;
     }
 
-    private Behavior<Command> onSaveCommitted(SaveCommitted save) {
-        return maintain(new SegmentMaintenance.SaveCommitted(save.store(), save.entry()));
-    }
-
     private Behavior<Command> maintain(SegmentMaintenance.Command command) {
         maintenance.tell(command);
         return this;
     }
 
+    private Behavior<Command> onBeginSegment(BeginSegment begin) {
+        return maintain(
+                new SegmentMaintenance.PrepareNow(begin.purge(), getContext().getSelf()));
+    }
+
+    private Behavior<Command> onCutNow(CutNow cut) {
+        return onPrepared(new Prepared(Optional.of(cut.run()), log.purge().beginCut()));
+    }
+
     private Behavior<Command> onPrepared(Prepared prepared) {
         onFlush();
         Optional<String> obstacle = prepared.obstacle().or(this::beginSegment);
+        prepared.purge().ifPresent(_ -> log.purge().endCut());
         raft.tell(prepared.purge()
                 .<Local>map(run -> new Local.PurgeStep(run, log.last().index(), obstacle))
                 .orElseGet(Local.SegmentBegun::new));
@@ -305,16 +309,11 @@ public final class Journal extends AbstractBehavior<Journal.Command> {
     }
 
     private Behavior<Command> onEndPurge(EndPurge end) {
-        onCompact(new Compact(end.covered(), 0));
-        Optional<String> kept = log.purge().deleteDraft();
-        if (kept.isPresent() || !log.purge().hasDropped(end.index())) {
-            String reason = kept.orElse("a backup or an election has kept old entries; try again");
-            raft.tell(Local.PurgeStep.failed(end.run(), reason));
-            return this;
-        }
+        onCompact(new Compact(end.cut(), 0));
+        Optional<String> kept = log.purge().confirmDropped(end.cut());
         Consumer<Optional<String>> finish = obstacle -> maintenance.tell(
-                new SegmentMaintenance.EndPurge(new Local.PurgeStep(end.run(), end.index(), obstacle), raft));
-        redo.ifPresentOrElse(shared -> shared.erase(finish), () -> finish.accept(Optional.empty()));
+                new SegmentMaintenance.EndPurge(new Local.PurgeStep(end.run(), end.cut(), obstacle), raft));
+        redo.filter(_ -> kept.isEmpty()).ifPresentOrElse(shared -> shared.erase(finish), () -> finish.accept(kept));
         return this;
     }
 

@@ -1,8 +1,6 @@
 package io.balsa.journal;
 
-import io.balsa.model.EntryId;
 import io.balsa.protocol.Local;
-import io.balsa.storage.HistoryStore;
 import io.balsa.storage.SegmentedLog;
 import io.balsa.storage.StorageFullException;
 import java.util.Optional;
@@ -27,7 +25,7 @@ final class SegmentMaintenance {
     record RemoveDropped() implements Command {}
 
     /** See {@link Journal.SaveCommitted}. */
-    record SaveCommitted(HistoryStore store, EntryId entry) implements Command {}
+    record SaveCommitted(Journal.SaveCommitted save) implements Command {}
 
     /** See {@link Journal.SaveMark}. */
     record SaveMark(Journal.SaveMark save) implements Command {}
@@ -50,8 +48,8 @@ final class SegmentMaintenance {
                     }
                     return Behaviors.same();
                 })
-                .onMessage(SaveCommitted.class, save -> {
-                    save.store().saveCommitted(save.entry());
+                .onMessage(SaveCommitted.class, committed -> {
+                    committed.save().store().saveCommitted(committed.save().entry());
                     return Behaviors.same();
                 })
                 .onMessage(SaveMark.class, mark -> {
@@ -64,25 +62,20 @@ final class SegmentMaintenance {
     }
 
     private static Behavior<Command> prepareNow(SegmentedLog log, PrepareNow prepare) {
-        try {
-            if (prepare.purge().isPresent()) {
-                log.purge().begin(prepare.purge().get());
-            }
+        Optional<String> obstacle = prepare.purge().flatMap(_ -> log.purge().beginCut());
+        if (obstacle.isEmpty()) {
             attempt(log);
-            prepare.replyTo().tell(new Journal.Prepared(prepare.purge(), Optional.empty()));
-        } catch (StorageFullException refused) {
-            prepare.replyTo().tell(new Journal.Prepared(prepare.purge(), Optional.of(refused.getMessage())));
         }
+        prepare.replyTo().tell(new Journal.Prepared(prepare.purge(), obstacle));
         return Behaviors.same();
     }
 
     private static Behavior<Command> endPurge(SegmentedLog log, EndPurge end) {
-        try {
-            log.purge().end(end.answer().run());
-            end.replyTo().tell(end.answer());
-        } catch (StorageFullException refused) {
-            end.replyTo().tell(Local.PurgeStep.failed(end.answer().run(), refused.getMessage()));
-        }
+        end.replyTo()
+                .tell(log.purge()
+                        .deleteDropped()
+                        .map(obstacle -> Local.PurgeStep.failed(end.answer().run(), obstacle))
+                        .orElse(end.answer()));
         return Behaviors.same();
     }
 

@@ -6,6 +6,7 @@ import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.Holdings;
 import io.balsa.machine.HostAware;
+import io.balsa.machine.KnowsDeletions;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.StateMachine;
@@ -49,6 +50,7 @@ public final class KeyValueMachine
                 HostAware,
                 Sized,
                 Holdings,
+                KnowsDeletions,
                 Stored {
     private static final byte[] FOREIGN_TAG = KvReply.ofForeignTag().encode();
 
@@ -122,6 +124,12 @@ public final class KeyValueMachine
         return Arrays.equals(reply, KvReply.bytes(Status.MALFORMED))
                 || Arrays.equals(reply, KvReply.bytes(Status.TOO_LARGE))
                 || Arrays.equals(reply, FOREIGN_TAG);
+    }
+
+    @InternalApi
+    @Override
+    public boolean hasDeletedAt(long index) {
+        return state.lastDeletion() == index;
     }
 
     @Override

@@ -15,6 +15,7 @@ final class KvState {
     private final KvSizes sizes;
     private final Expiries expiries;
     private ChangeLog changes;
+    private long lastDeletion;
 
     /** Creates an empty state in empty tables. */
     KvState(KvTables<? extends SortedPairs.Mutable> tables) {
@@ -70,6 +71,11 @@ final class KvState {
         return changes;
     }
 
+    /** Returns the last index at which this object has removed or replaced a value. */
+    long lastDeletion() {
+        return lastDeletion;
+    }
+
     /** Forgets the changes up to {@code index}, which becomes the index of the last change. */
     void keepChangesAfter(long index) {
         changes = new ChangeLog(index);
@@ -90,6 +96,7 @@ final class KvState {
     /** Stores a value that expires when the present one would. Returns whether the key had none. */
     boolean replace(long index, byte[] key, byte[] value) {
         boolean created = load(key, value);
+        lastDeletion = created ? lastDeletion : index;
         changes.add(new Change(index, key, Optional.of(value)));
         return created;
     }
@@ -110,6 +117,7 @@ final class KvState {
         if (load(key, null)) {
             return false;
         }
+        lastDeletion = index;
         expiries.remove(key);
         changes.add(new Change(index, key, Optional.empty()));
         return true;

@@ -19,6 +19,7 @@ import io.balsa.machine.CanonicalSnapshot;
 import io.balsa.machine.Freezable;
 import io.balsa.machine.Holdings;
 import io.balsa.machine.HostAware;
+import io.balsa.machine.KnowsDeletions;
 import io.balsa.machine.SessionMachine;
 import io.balsa.machine.Sized;
 import io.balsa.machine.Watchable;
@@ -45,22 +46,30 @@ import java.util.stream.Stream;
  */
 @InternalApi
 public final class LockMachine
-        implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, HostAware, Sized, Holdings {
+        implements SessionMachine, Watchable, Freezable, CanonicalSnapshot, HostAware, Sized, Holdings, KnowsDeletions {
     /** The most bytes of a command that is exempt from the quota. Replicas decide by it, so it must not change. */
     private static final int LONGEST_OF_READER = 512;
 
     private final NameChanges changes = new NameChanges();
     private LockTable table = new LockTable(changes);
     private boolean sparesReaders;
+    private long lastDeletion;
     private Optional<OwnKeys> ownKeys = Optional.empty();
 
     @Override
     public byte[] apply(Origin origin, byte[] command) {
         try {
-            return apply(origin, LockCommand.decode(command)).encode();
+            LockCommand decoded = LockCommand.decode(command);
+            lastDeletion = decoded instanceof Renew || decoded instanceof Acquire ? lastDeletion : origin.index();
+            return apply(origin, decoded).encode();
         } catch (LockFormatException e) {
             return LockReply.of(Status.MALFORMED).encode();
         }
+    }
+
+    @Override
+    public boolean hasDeletedAt(long index) {
+        return lastDeletion == index;
     }
 
     @Override

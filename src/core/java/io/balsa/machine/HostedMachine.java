@@ -29,6 +29,7 @@ public record HostedMachine(
         Optional<Holdings> holdings,
         Optional<KeptEffects> effects,
         Optional<Stored> stored,
+        Optional<KnowsDeletions> deletions,
         Optional<HostedMachines> group,
         HostAware aware,
         boolean hasExactDigest) {
@@ -48,6 +49,7 @@ public record HostedMachine(
                 as(code, Holdings.class).or(() -> effects),
                 effects,
                 as(code, Stored.class),
+                as(code, KnowsDeletions.class),
                 as(code, NamedMachines.class).map(NamedMachines::members),
                 as(code, HostAware.class).orElse(UNAWARE),
                 code instanceof Digestible || code instanceof CanonicalSnapshot || code instanceof Stored);
@@ -91,7 +93,7 @@ public record HostedMachine(
     }
 
     /** Only the key-value store and the locks are aware of their host, apart from a group of machines. */
-    boolean isBuiltIn() {
+    public boolean isBuiltIn() {
         return aware != UNAWARE && group.isEmpty();
     }
 

@@ -47,6 +47,11 @@ public interface SchemaMachine extends Versioned {
         return Optional::empty;
     }
 
+    /** Returns false once {@link #captureReadBack} has given up for lack of heap. Any thread may call this. */
+    default boolean hasRoomToReadBack() {
+        return true;
+    }
+
     /** Returns the most that any of its versions needs. Any thread may call this. */
     default DateUse useOfDateStamps() {
         return DateUse.NONE;

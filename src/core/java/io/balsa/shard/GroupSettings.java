@@ -79,8 +79,15 @@ final class GroupSettings {
                 membership,
                 node.tracing(),
                 node.tls(),
-                node.replica(),
+                group.equals(node.group()) ? node.replica() : ofShard(node.replica()),
                 part(node.store()));
+    }
+
+    /** The main group alone raises the alarm for a choice that the whole node lacks. */
+    private static Settings.Replica ofShard(Settings.Replica all) {
+        Settings.Purging purging = new Settings.Purging(
+                all.purging().within(), false, all.purging().snapshotsAreWhole());
+        return new Settings.Replica(all.quotaBytes(), all.verifyInterval(), all.trustSnapshots(), purging);
     }
 
     private Settings.Storage part(Settings.Storage all) {

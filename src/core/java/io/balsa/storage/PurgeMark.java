@@ -3,37 +3,61 @@ package io.balsa.storage;
 import io.balsa.InternalApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The file {@code purged}, by which the deadline of a purge outlasts restarts. A folder without it, or with a damaged
- * one, counts as never purged.
+ * one, counts as never purged. Times are in ms since 1970.
  *
  * @param index no file of the folder has what the entries up to this index have deleted or overwritten
- * @param changedAt when the server first saw a later change, in ms since 1970; 0 if it has seen none
+ * @param deletedAt when the server first saw a deletion after that index and after all cuts; 0 if it has seen none
+ * @param cuts the oldest first. They follow the other fields, so a release that does not know them ignores them
  */
 @InternalApi
-public record PurgeMark(long index, long changedAt) {
+public record PurgeMark(long index, long deletedAt, List<Cut> cuts) {
 
     private static final CheckedFile FORMAT = new CheckedFile("purged", 0x42505247);
     private static final int SIZE = 3 * Long.BYTES;
-    private static final PurgeMark NONE = new PurgeMark(0, 0);
+    private static final int CUT_SIZE = 3 * Long.BYTES;
+    private static final PurgeMark NONE = new PurgeMark(0, 0, List.of());
+
+    /**
+     * A place where the log continues in a new segment, so that a purge can drop the entries before it and spare the
+     * later ones.
+     *
+     * @param index the last entry before the cut
+     * @param writtenAt no entry before the cut is younger than this
+     * @param deletedAt when the server first saw a deletion between the previous cut and this one
+     */
+    public record Cut(long index, long writtenAt, long deletedAt) {}
 
     static PurgeMark read(Disk disk, long storageId) throws IOException {
         try {
             ByteBuffer in = disk.exists(FORMAT.name()) ? FORMAT.read(disk) : ByteBuffer.allocate(0);
             return in.remaining() >= SIZE && in.getLong() == storageId
-                    ? new PurgeMark(in.getLong(), in.getLong())
+                    ? new PurgeMark(in.getLong(), in.getLong(), cuts(in))
                     : NONE;
         } catch (CorruptionException damaged) {
             return NONE;
         }
     }
 
+    private static List<Cut> cuts(ByteBuffer in) {
+        List<Cut> cuts = new ArrayList<>();
+        while (in.remaining() >= CUT_SIZE) {
+            cuts.add(new Cut(in.getLong(), in.getLong(), in.getLong()));
+        }
+        return List.copyOf(cuts);
+    }
+
     /** On a full disk the older mark stays. */
     void write(Disk disk, long storageId) {
-        ByteBuffer out = ByteBuffer.allocate(SIZE).putLong(storageId).putLong(index);
+        ByteBuffer out = ByteBuffer.allocate(SIZE + cuts.size() * CUT_SIZE);
+        out.putLong(storageId).putLong(index).putLong(deletedAt);
+        cuts.forEach(cut -> out.putLong(cut.index()).putLong(cut.writtenAt()).putLong(cut.deletedAt()));
         try {
-            FORMAT.write(disk, out.putLong(changedAt).flip());
+            FORMAT.write(disk, out.flip());
         } catch (StorageFullException full) {
             return;
         } catch (IOException e) {

@@ -171,6 +171,13 @@ final class Segment implements Closeable {
                 && others.stream().mapToLong(one -> one.header.size()).sum() >= bytes;
     }
 
+    /** See {@link SegmentedLog#bounds}. The segments may be newer than the last index. */
+    static long[] bounds(long last, List<Segment> all) {
+        long[] bounds = new long[all.size() + 1];
+        Arrays.setAll(bounds, at -> at < all.size() ? all.get(at).firstIndex() - 1 : Math.max(last, bounds[at - 1]));
+        return bounds;
+    }
+
     /**
      * Opens a segment and checks its header, but not its entries.
      *

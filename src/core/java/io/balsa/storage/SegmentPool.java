@@ -36,8 +36,11 @@ final class SegmentPool {
     private final Queue<Segment> dropped = new ConcurrentLinkedQueue<>();
     private volatile Spare next;
 
-    /** The run of the purge for which no file is reused; 0 if there is none. */
-    private long stoppedFor;
+    /** The number of cuts that are under way, during which no file is reused; see {@link LogPurge}. */
+    private int cutting;
+
+    /** The last entry before the newest cut. No file that has had an entry up to it is reused. */
+    private long cut;
 
     /**
      * The file of a dropped segment.
@@ -182,7 +185,7 @@ final class SegmentPool {
             return false;
         }
         segment.close();
-        if (!isReusable(segment.header().size()) || !keepsForReuse(segment)) {
+        if (!isReusable(segment.firstIndex(), segment.header().size()) || !keepsForReuse(segment)) {
             disk.delete(segment.name());
         }
         dropped.remove();
@@ -206,8 +209,8 @@ final class SegmentPool {
     }
 
     /** Deletes all files that have been segments, durably, and keeps no more of them until {@link #resumeReuse}. */
-    synchronized void stopReuse(long run) throws IOException {
-        stoppedFor = run;
+    synchronized void stopReuse() throws IOException {
+        cutting++;
         while (!used.isEmpty()) {
             disk.delete(used.element().name());
             used.remove();
@@ -220,9 +223,14 @@ final class SegmentPool {
         disk.forceDir(Segment.FOLDER);
     }
 
-    /** The end of an abandoned run may come after the next one has begun, and then changes nothing. */
-    synchronized void resumeReuse(long run) {
-        stoppedFor = run == stoppedFor ? 0 : stoppedFor;
+    /** Ends one {@link #stopReuse}, for the segments after this entry. */
+    synchronized void resumeReuse(long after) {
+        cutting--;
+        reuseOnlyAfter(after);
+    }
+
+    synchronized void reuseOnlyAfter(long index) {
+        cut = Math.max(cut, index);
     }
 
     /** Closes all dropped segments, whose files were deleted already. */
@@ -278,15 +286,18 @@ final class SegmentPool {
     }
 
     private void keepOrDelete(Used file) throws IOException {
-        if (isReusable(sizeOf(file.name()))) {
+        if (isReusable(file.firstIndex(), sizeOf(file.name()))) {
             used.add(file);
         } else {
             disk.delete(file.name());
         }
     }
 
-    private boolean isReusable(long size) {
-        return stoppedFor == 0 && size == options.segmentBytes() && (used.size() + 1L) * size <= options.reuseBytes();
+    private boolean isReusable(long firstIndex, long size) {
+        return cutting == 0
+                && firstIndex > cut
+                && size == options.segmentBytes()
+                && (used.size() + 1L) * size <= options.reuseBytes();
     }
 
     private long sizeOf(String name) throws IOException {

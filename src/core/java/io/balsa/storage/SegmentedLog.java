@@ -331,6 +331,11 @@ public final class SegmentedLog {
         }
     }
 
+    /** Returns the index before each segment, and then that of the last entry. Any thread may call this. */
+    public long[] bounds() {
+        return Segment.bounds(last.index(), segments);
+    }
+
     public LogPurge purge() {
         return new LogPurge(this, segmentPool, disk);
     }

@@ -65,6 +65,10 @@ public final class SnapshotStore {
         return pool;
     }
 
+    public CoveredEntries coveredEntries() {
+        return new CoveredEntries(disk);
+    }
+
     /** Sets the listener that is called, on any thread, for each {@link #report}. */
     public void onDamage(Consumer<CorruptionException> listener) {
         onDamage = listener;

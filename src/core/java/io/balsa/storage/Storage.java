@@ -82,6 +82,7 @@ public final class Storage implements AutoCloseable {
         damagedSnapshot = snapshotRecovery.warning();
         acceptedLoss = saved.lossIn(log.terms());
         purgeMark = PurgeMark.read(disk, identity.storageId());
+        purgeMark.cuts().forEach(cut -> log.purge().continueAfter(cut.index()));
         historyStore.align(log.terms());
         disk.forceDir("");
     }

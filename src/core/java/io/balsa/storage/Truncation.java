@@ -26,12 +26,12 @@ record Truncation(long segment, int position, ByteBuffer kept, int chain) {
     private static final int CHECKED_FROM = 8;
     private static final int HEADER = 28;
 
-    /** Creates a truncation that removes an entry of these segments, and all after it. */
+    /**
+     * Creates a truncation that removes an entry of these segments, and all after it. The segment of that entry stays
+     * even if it becomes empty, because a purge may wait to drop the ones before it.
+     */
     static Truncation at(long index, List<Segment> segments) throws IOException {
-        Segment segment = Segment.holding(index, segments);
-        return index == segment.firstIndex() && segment != segments.get(0)
-                ? after(Segment.holding(index - 1, segments), segment.header().previous())
-                : within(segment, index);
+        return within(Segment.holding(index, segments), index);
     }
 
     /** Creates a truncation that removes everything after a segment. */

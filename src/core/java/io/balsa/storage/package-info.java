@@ -12,6 +12,7 @@
  * log-end                 {@code LogEnd}: an index that the log reaches; an empty log/0…0.old says that it is valid
  * redo                    {@link io.balsa.storage.RedoMark}: the newest entries of this shard are in the redo log
  * purged                  {@link io.balsa.storage.PurgeMark}: how far deleted data is gone, and when the rest is due
+ * covered                 {@link io.balsa.storage.CoveredEntries}: what applying the newest snapshot's entries did
  * log/NUMBER.log          {@code Segment}: a part of the log; NUMBER is the index of its first entry
  * log/spare               the file of the next segment, prepared ahead of time
  * log/NUMBER.old          the file of a dropped segment, kept to be reused

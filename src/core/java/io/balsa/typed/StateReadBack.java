@@ -14,7 +14,8 @@ import org.slf4j.Logger;
  * Writes a state and reads it back, before a snapshot of it replaces the log.
  *
  * <p>That needs heap for the bytes and for a second state. The bytes and a reserve are kept by a soft reference, which
- * the JVM clears before it runs out of memory. The trial then ends, and the snapshot is taken without it.
+ * the JVM clears before it runs out of memory. The trial then ends, and only a snapshot that the size of the log or an
+ * operator demands is taken without it.
  */
 final class StateReadBack {
     private static final Logger LOG = QueuedLogger.of(StateReadBack.class);
@@ -33,6 +34,10 @@ final class StateReadBack {
     /** @param largest the number of bytes at which a trial ends at the latest */
     StateReadBack(long largest) {
         this.largest = largest;
+    }
+
+    boolean hasGivenUp() {
+        return givenUp;
     }
 
     /** Says what a snapshot would lose of the state. */

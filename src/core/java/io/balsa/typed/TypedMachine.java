@@ -301,6 +301,13 @@ public abstract class TypedMachine<S>
 
     @InternalApi
     @Override
+    public final boolean hasRoomToReadBack() {
+        return !readBack.hasGivenUp()
+                && (defined().handlers().predecessor().isEmpty() || previous().hasRoomToReadBack());
+    }
+
+    @InternalApi
+    @Override
     public final Optional<KeptEffects> keptEffects() {
         return Optional.of(effectState());
     }

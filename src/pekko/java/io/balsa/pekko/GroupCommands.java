@@ -31,6 +31,9 @@ final class GroupCommands {
     private final String name;
     private final CommandFormat<?> format;
 
+    /** In a set, a bookmark names the last entry that was passed in each other shard, which may be no command. */
+    private final boolean isShard;
+
     /** Entries that have arrived and are not returned yet: at most one block of the log subscription. */
     private final Deque<LogEntry> unchecked = new ArrayDeque<>();
 
@@ -56,7 +59,8 @@ final class GroupCommands {
     record Entry(Bookmark bookmark, long term, Optional<byte[]> command) {}
 
     /** @param name names the log in messages */
-    GroupCommands(Connection connection, String name, CommandFormat<?> format, Bookmark after) {
+    GroupCommands(Connection connection, String name, boolean isShard, CommandFormat<?> format, Bookmark after) {
+        this.isShard = isShard;
         this.connection = connection;
         this.name = name;
         this.format = format;
@@ -116,8 +120,7 @@ final class GroupCommands {
     private CompletionStage<List<Entry>> read() {
         if (log.isEmpty()) {
             long from = reached.position() + (comparesBookmark ? 0 : 1);
-            log = Optional.of(connection
-                    .subscribe(from)
+            log = Optional.of(LogSubscription.forCommandsOf(format.machine(), connection, from)
                     .inGeneration(applied.orElseThrow().generation()));
         }
         return log.get().next(BalsaStreams.WAIT).thenApply(this::onEntries).exceptionallyCompose(this::onLogFailure);
@@ -128,7 +131,9 @@ final class GroupCommands {
         seeksOldest &= entries.isEmpty();
         if (comparesBookmark && !entries.isEmpty()) {
             comparesBookmark = false;
-            if (!bookmarkOf(unchecked.removeFirst()).equals(reached)) {
+            // The log subscription passes over a dropped entry only if that was no command.
+            boolean isPassed = unchecked.getFirst().index() > reached.position();
+            if (isPassed ? !isShard : !bookmarkOf(unchecked.removeFirst()).equals(reached)) {
                 throw otherLog();
             }
         }
@@ -153,11 +158,11 @@ final class GroupCommands {
             throw otherLog();
         } else if (seeksOldest) {
             reached = bare(gap.firstAvailable() - 1);
-        } else if (gap.firstAvailable() > next) {
+        } else if (gap.lastCommand() >= next) {
             throw missing(
                     next, Math.max(gap.firstAvailable(), applied.orElseThrow().first()));
         }
-        comparesBookmark = false; // a snapshot has replaced the bookmark's entry, but none after it
+        comparesBookmark = false; // a snapshot has replaced the bookmark's entry, but no command after it
     }
 
     /** Returns the commands that the last answer covers, and the last covered entry for the sake of its bookmark. */

@@ -63,6 +63,7 @@ final class BackupDownloadTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
     }
 

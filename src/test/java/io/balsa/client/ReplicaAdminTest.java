@@ -109,6 +109,7 @@ final class ReplicaAdminTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.empty(),
+                                Optional.empty(),
                                 Optional.empty()));
 
         assertThat(verified(FOR_EVER).differing()).isEmpty();

@@ -98,6 +98,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -116,6 +117,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
                 false,
                 List.of(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -142,6 +144,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -159,6 +162,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
                 List.of(),
                 List.of(),
                 Optional.of(store),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -180,6 +184,7 @@ public final class ScriptedMembers implements ReplicaAdmin.Members {
                 true,
                 List.of(SUSPENDED),
                 List.of(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

@@ -65,6 +65,8 @@ final class GrowingMessagesTest {
             "AdminReply$Status.replica.digests.leftOut",
             "AdminReply$Status.replica.store",
             "AdminReply$Status.replica.removedSets",
+            "AdminReply$Status.replica.droppedCommands",
+            "AdminReply$Status.replica.droppedCommands.kv",
             "AdminReply$Snapshots.snapshots.0.files",
             "AdminReply$Transferred.reason",
             "ClientRequest$OpenSession.expireAfterMillis",

@@ -110,7 +110,8 @@ public final class SampleMessages {
             Optional.of(new StoreStatus(1, 2, true, false, 3, 4, 5, 6)),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(List.of("gone")));
+            Optional.of(List.of("gone")),
+            Optional.of(Map.of("kv", 7L)));
 
     private final ActorTestKit kit;
 

@@ -46,20 +46,51 @@ final class ReuseTest {
     }
 
     @Test
-    void theLateEndOfAnAbandonedPurgeLetsTheNextOneKeepNoFile() throws IOException {
+    void whileOneOfTwoCutsIsUnderWayNoFileIsKept() throws IOException {
         storage = Storage.open(disk, options(TestFolder.SEGMENT, TestFolder.REUSE));
+        storage.log().purge().beginCut();
+        storage.log().purge().beginCut();
+        storage.log().purge().endCut();
         append(400, 1);
-        storage.log().purge().begin(1);
-        storage.log().purge().begin(2);
 
-        storage.log().purge().end(1);
         compact(350);
-        storage.log().purge().end(2);
 
         assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
+    }
+
+    @Test
+    void onlyFilesFromAfterACutAreKeptEvenAfterARestart() throws IOException {
+        storage = Storage.open(disk, options(TestFolder.SEGMENT, TestFolder.REUSE));
+        append(400, 1);
+        storage.log().purge().beginCut();
+        storage.log().purge().beginSegment();
+        storage.log().purge().endCut();
+        storage.save(new PurgeMark(0, 0, List.of(new PurgeMark.Cut(400, 1, 1))));
+        compact(200);
+        assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
+
+        storage.close();
+        storage = Storage.open(disk, options(TestFolder.SEGMENT, TestFolder.REUSE));
         append(200, 1);
+        compact(400);
+        assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
         compact(550);
         assertThat(TestFolder.logFiles(disk)).anyMatch(name -> name.endsWith(".old"));
+    }
+
+    @Test
+    void aCutStaysWhenAllEntriesAfterItAreTruncated() throws IOException {
+        storage = Storage.open(disk, options(TestFolder.SEGMENT, TestFolder.REUSE));
+        append(10, 1);
+        storage.log().purge().beginSegment();
+        append(5, 1);
+
+        truncate(11);
+        storage.close();
+        storage = Storage.open(disk, options(TestFolder.SEGMENT, TestFolder.REUSE));
+        append(5, 2);
+
+        assertThat(storage.log().bounds()).containsExactly(0, 10, 15);
     }
 
     @Test

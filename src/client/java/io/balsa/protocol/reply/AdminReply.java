@@ -75,6 +75,19 @@ public sealed interface AdminReply {
             return replica.flatMap(Replica::removedSets).orElse(List.of());
         }
 
+        /**
+         * Returns the last command that this server's log may have dropped; 0 if it has dropped none.
+         *
+         * @param machine the name of the state machine whose commands count; empty for those of all
+         */
+        public long lastDroppedCommand(Optional<String> machine) {
+            return replica.flatMap(Replica::droppedCommands)
+                    .flatMap(last -> machine.isPresent()
+                            ? machine.map(last::get)
+                            : last.values().stream().max(Long::compare))
+                    .orElse(firstIndex - 1);
+        }
+
         /** The state on disk of this server; empty when it has none. */
         public Optional<StoreStatus> store() {
             return replica.flatMap(Replica::store);
@@ -98,6 +111,8 @@ public sealed interface AdminReply {
      * @param shards the sets of its cluster; only in the main group, and missing when there is none
      * @param allSets replaces {@code shards} if a node of 1.3.0 has a set of more than 100 shards
      * @param removedSets the names of the sets that were removed; missing when there is none
+     * @param droppedCommands for each name of a state machine, an index after which the entries before the first one of
+     *     the log have no applied command for it. The main one has the empty name. Missing when that is unknown
      */
     record Replica(
             long generation,
@@ -113,7 +128,8 @@ public sealed interface AdminReply {
             Optional<StoreStatus> store,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> shards,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ShardSet>> allSets,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> removedSets) {}
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> removedSets,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Map<String, Long>> droppedCommands) {}
 
     /**
      * The result of a {@code AdminRequest.Verify}, {@code AdminRequest.Skip} or

@@ -77,6 +77,9 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
     /** A timer is more than a minute late, or a skip has set it aside. */
     public static final String TIMERS_OVERDUE = "timers-overdue";
 
+    /** Deleted data stays in this server's files, because a purge is late, fails, or must not run. */
+    public static final String PURGE_OVERDUE = "purge-overdue";
+
     /** The names of all alarms of this version. */
     public static final List<String> NAMES = List.of(
             OTHER_HISTORY,
@@ -100,5 +103,6 @@ public record Alarm(String name, boolean critical, String problem, String nextSt
             CLOCK_DIFFERS,
             READER_STUCK,
             STASH_FULL,
-            TIMERS_OVERDUE);
+            TIMERS_OVERDUE,
+            PURGE_OVERDUE);
 }

@@ -109,6 +109,9 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
      */
     public record TakeSnapshot() implements ApplierMessage {}
 
+    /** Like {@link TakeSnapshot}, but it fails for {@link io.balsa.machine.snapshot.UncheckedSnapshots}. */
+    public record TakeCheckedSnapshot() implements ApplierMessage {}
+
     /**
      * Removes what has been deleted or overwritten so far from the state on disk, if there is any. Answered by a {@link
      * Local.PurgeStep} with the index from which on a snapshot of this server has none of it.
@@ -153,9 +156,10 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         this.subscriptions = new Subscriptions(context, logPageReader);
         this.digester = new Digester(context, sessions, this::takeSnapshotIfDue);
         this.poison = new PoisonCommands(context, sessions, versions, store, this::advance);
-        this.snapshots = new MachineSnapshots(context, sessions, poison, digester, store);
         this.state = new ReplicatedState(context, sessions, replies, poison, versions, store);
-        this.queries = new QueriesAwaitingApply(context, sessions, state.ignored(), store, inFlight);
+        this.snapshots = new MachineSnapshots(context, sessions, poison, digester, store, state.entries());
+        this.queries =
+                new QueriesAwaitingApply(context, sessions, state.entries().ignored(), store, inFlight);
         this.suspend = () -> queries.setSuspended(true);
     }
 
@@ -194,7 +198,8 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
                 .onMessage(AnswersInFlight.Receipt.class, receipt -> run(() -> queries.confirmed(receipt.number())))
                 .onMessage(Subscribe.class, subscribe -> run(() -> subscriptions.add(subscribe.request())))
                 .onMessage(Install.class, this::onInstall)
-                .onMessage(TakeSnapshot.class, take -> run(snapshots::take))
+                .onMessage(TakeSnapshot.class, take -> run(() -> snapshots.request(false)))
+                .onMessage(TakeCheckedSnapshot.class, take -> run(() -> snapshots.request(true)))
                 .onMessage(CompactState.class, compact -> run(() -> snapshots.compactState(compact.run(), lastApplied)))
                 .onMessage(ForgetChanges.class, forget -> run(() -> state.forgetChanges(forget.index())))
                 .onMessage(SnapshotEnded.class, ended -> run(() -> snapshots.ended(ended.size())))
@@ -248,7 +253,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         state.restore(snapshot, snapshots);
         parts.applied().uses(sessions.usage());
         lastApplied = snapshot.last().index();
-        parts.applied().changedAt(state.lastChange());
+        parts.applied().changedAt(state.lastChange(), state.entries().lastDeletion());
         state.replay().restored(lastApplied);
         poison.restored(lastApplied, snapshot.members());
         commitIndex = Math.max(commitIndex, lastApplied);
@@ -342,7 +347,7 @@ public final class Applier extends AbstractBehavior<ApplierMessage> implements S
         }
         due.forEach(entry -> applyOrStop(entry, due));
         lastApplied = due.last().index();
-        parts.applied().changedAt(state.lastChange());
+        parts.applied().changedAt(state.lastChange(), state.entries().lastDeletion());
         snapshots.applied(due);
         subscriptions.applied(due, commitIndex);
     }

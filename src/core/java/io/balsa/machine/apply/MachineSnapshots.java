@@ -11,6 +11,7 @@ import io.balsa.machine.replica.PoisonCommands;
 import io.balsa.machine.session.Sessions;
 import io.balsa.machine.snapshot.SnapshotPolicy;
 import io.balsa.machine.snapshot.SnapshotWriter;
+import io.balsa.machine.snapshot.UncheckedSnapshots;
 import io.balsa.machine.snapshot.UnreadableStateException;
 import io.balsa.machine.version.VersionChanges;
 import io.balsa.model.Entries;
@@ -18,11 +19,13 @@ import io.balsa.model.EntryId;
 import io.balsa.model.LogEntry;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
+import io.balsa.storage.CoveredEntries;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.store.Checkpoint;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,14 +54,25 @@ final class MachineSnapshots {
     private final StoreHost store;
     private final ApplierContext context;
     private final Task retry = new Task(this::retry);
+    private final AppliedEntries entries;
     private boolean postponed;
+
+    /** Whether all requests for the next snapshot accept only a checked one. */
+    private boolean onlyChecked;
+
     private boolean inProgress;
     private boolean waitsAfterFailure;
     private final MissedCommands missed;
 
     MachineSnapshots(
-            ApplierContext context, Sessions sessions, PoisonCommands poison, Digester digester, StoreHost store) {
+            ApplierContext context,
+            Sessions sessions,
+            PoisonCommands poison,
+            Digester digester,
+            StoreHost store,
+            AppliedEntries entries) {
         this.context = context;
+        this.entries = entries;
         this.store = store;
         this.poison = poison;
         this.digester = digester;
@@ -98,12 +112,19 @@ final class MachineSnapshots {
 
     void takeIfDue() {
         if (isDue()) {
+            onlyChecked &= postponed;
             take();
         }
     }
 
+    /** @param checked whether the snapshot must fail for {@link UncheckedSnapshots} */
+    void request(boolean checked) {
+        onlyChecked = checked && (onlyChecked || !postponed);
+        take();
+    }
+
     /** Takes a snapshot now, unless one is in progress. Tells the raft actor when there is nothing new. */
-    void take() {
+    private void take() {
         Optional<Snapshot> next = policy.next();
         postponed = !inProgress && digester.holdsUsersView();
         if (inProgress || postponed) {
@@ -115,9 +136,14 @@ final class MachineSnapshots {
         }
         inProgress = true;
         boolean isOptional = !policy.isDue();
-        UnaryOperator<SnapshotPart> guard = part -> isOptional ? new OptionalSnapshot(part, context.log()) : part;
+        boolean mustBeChecked = isOptional && onlyChecked;
+        UnaryOperator<SnapshotPart> guard = part -> {
+            SnapshotPart checked = afterReadBack(part, mustBeChecked);
+            return isOptional ? new OptionalSnapshot(checked, context.log()) : checked;
+        };
+        CoveredEntries.Facts facts = new CoveredEntries.Facts(policy.covered(), entries.encode());
         policy.cover(next.get().last());
-        write(next.get(), guard);
+        write(next.get(), facts, guard);
     }
 
     /**
@@ -135,15 +161,15 @@ final class MachineSnapshots {
                 : "this node is getting past a skipped command; try again in a moment";
     }
 
-    private void write(Snapshot snapshot, UnaryOperator<SnapshotPart> guard) {
+    private void write(Snapshot snapshot, CoveredEntries.Facts facts, UnaryOperator<SnapshotPart> guard) {
         SnapshotPart frozenSessions = sessions.freeze();
         Optional<Checkpoint> checkpoint = store.checkpoint();
         if (machine.freezable().isPresent()) {
-            SnapshotPart later = guard.apply(afterReadBack(freeze()));
-            parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, later, checkpoint));
+            SnapshotPart later = guard.apply(freeze());
+            parts.writer().tell(new SnapshotWriter.Write(snapshot, frozenSessions, later, checkpoint, facts));
         } else {
-            SnapshotPart now = guard.apply(afterReadBack(machine.code()::snapshot));
-            SnapshotWriter.Write write = new SnapshotWriter.Write(snapshot, frozenSessions, now, checkpoint);
+            SnapshotPart now = guard.apply(machine.code()::snapshot);
+            SnapshotWriter.Write write = new SnapshotWriter.Write(snapshot, frozenSessions, now, checkpoint, facts);
             SnapshotWriter.writeHere(parts.store(), write, parts.writer()).ifPresent(raft::tell);
         }
     }
@@ -162,7 +188,7 @@ final class MachineSnapshots {
     }
 
     /** Returns a part that is written only if the present states would come back from it. */
-    private SnapshotPart afterReadBack(SnapshotPart part) {
+    private SnapshotPart afterReadBack(SnapshotPart part, boolean mustBeChecked) {
         Map<String, Supplier<Optional<String>>> trials = new TreeMap<>();
         machine.members()
                 .versioned()
@@ -170,7 +196,16 @@ final class MachineSnapshots {
                         (name, one) -> one.withSchemas().ifPresent(typed -> trials.put(name, typed.captureReadBack())));
         return Interrupts.clearing(out -> {
             trials.forEach((name, trial) -> trial.get().ifPresent(loss -> refuse(name, loss)));
+            if (mustBeChecked) {
+                requireChecked();
+            }
             writeIfSupported(part, out);
+        });
+    }
+
+    private void requireChecked() {
+        UncheckedSnapshots.firstIn(machine.members()).ifPresent(why -> {
+            throw new UnreadableStateException(why + "; " + UncheckedSnapshots.WAY_OUT);
         });
     }
 
@@ -195,7 +230,9 @@ final class MachineSnapshots {
     /** See {@link Applier.CompactState}. */
     void compactState(long run, long lastApplied) {
         store.compact(obstacle -> {
-            long cleanFrom = store.mayHaveFiles() ? Math.max(lastApplied, policy.covered() + 1) : lastApplied;
+            long cleanFrom = store.mayHaveFiles()
+                    ? Math.max(lastApplied, policy.covered().index() + 1)
+                    : lastApplied;
             raft.tell(new Local.PurgeStep(run, cleanFrom, obstacle));
         });
     }
@@ -214,6 +251,11 @@ final class MachineSnapshots {
     private void retry() {
         waitsAfterFailure = false;
         takeIfDue();
+    }
+
+    /** Returns what this server knew of the entries that a snapshot covers, if it has taken that snapshot itself. */
+    Optional<ByteBuffer> coveredEntries(Snapshot snapshot) {
+        return parts.store().coveredEntries().read(snapshot.last());
     }
 
     /**

@@ -5,7 +5,6 @@ import io.balsa.machine.HostedMachine;
 import io.balsa.machine.Interrupts;
 import io.balsa.machine.context.ApplierContext;
 import io.balsa.machine.disk.StoreHost;
-import io.balsa.machine.query.IgnoredCommands;
 import io.balsa.machine.replica.PoisonCommands;
 import io.balsa.machine.session.CommandResult;
 import io.balsa.machine.session.Sessions;
@@ -30,7 +29,7 @@ final class ReplicatedState {
     private final Generations generations;
     private final ReplayCheck replay;
     private final EffectHost effects;
-    private final IgnoredCommands ignored;
+    private final AppliedEntries entries;
     private Rules rules;
     private long lastChange;
 
@@ -50,7 +49,7 @@ final class ReplicatedState {
         this.generations = new Generations(machine, sessions, context.parts().applied());
         this.replay = new ReplayCheck(context.parts(), context.log());
         this.effects = new EffectHost(context, sessions, store);
-        this.ignored = new IgnoredCommands(machine.members());
+        this.entries = new AppliedEntries(machine.members(), context.parts().applied());
         useFormats(Rules.OF_FIRST, 0);
     }
 
@@ -58,8 +57,8 @@ final class ReplicatedState {
         return effects;
     }
 
-    IgnoredCommands ignored() {
-        return ignored;
+    AppliedEntries entries() {
+        return entries;
     }
 
     ReplayCheck replay() {
@@ -68,7 +67,7 @@ final class ReplicatedState {
 
     /** Replaces the state by that of a snapshot, unless the disk is damaged or full; see {@link StoreHost#restore}. */
     void restore(Snapshot snapshot, MachineSnapshots snapshots) {
-        ignored.restored(snapshot.last().index());
+        entries.restored(snapshot.last().index(), snapshots.coveredEntries(snapshot));
         lastChange = snapshot.last().index();
         store.restore(snapshot, () -> {
             useFormats(snapshot.members().rules(), snapshot.last().index());
@@ -89,6 +88,7 @@ final class ReplicatedState {
         try {
             begin(entry);
             applyPayload(entry, suspend);
+            noteSessions(entry.index());
         } catch (DueHandlerException failure) {
             throw poison.failed(entry.index(), failure.machine(), failure);
         }
@@ -96,12 +96,22 @@ final class ReplicatedState {
 
     private void begin(LogEntry entry) {
         boolean isEmpty = entry.payload() instanceof Payload.NoOp || entry.payload() instanceof Payload.Verify;
-        boolean mayChange = !isEmpty || (machine.timed().isPresent() && entry.time() >= machine.nextExpiry());
-        int open = sessions.count();
+        boolean expires =
+                machine.timed().isPresent() && Math.max(entry.time(), sessions.time()) >= machine.nextExpiry();
         sessions.begin(entry.index(), entry.time());
-        if (mayChange || sessions.count() != open) {
+        if (expires) {
+            entries.onDeletion(entry.index());
+        }
+        if (!isEmpty || expires || sessions.hasEndedAny()) {
             lastChange = entry.index();
         }
+    }
+
+    private void noteSessions(long index) {
+        if (sessions.hasEndedAny()) {
+            entries.onDeletion(index);
+        }
+        entries.onRepliesDropped(index, sessions.oldestDroppedReply());
     }
 
     /** Returns the last entry that may have changed the state. An empty one does so only if something expires at it. */
@@ -118,7 +128,7 @@ final class ReplicatedState {
         if (payload instanceof Payload.Command command) {
             CommandResult result = applyCommand(entry.index(), command);
             replay.check(entry.index(), command.command(), result);
-            ignored.note(entry.index(), command.command(), result);
+            entries.onCommand(entry.index(), command.command(), result);
             replies.command(entry.id(), result, sessions.keepsReplyTo(command));
         } else if (payload instanceof Payload.OpenSession open) {
             long session = open.idAt(entry.index());
@@ -131,15 +141,21 @@ final class ReplicatedState {
             sessions.close(close.session());
             replies.closed(entry.id());
         } else if (payload instanceof Payload.Reconfigure change) {
-            useFormats(change.configuration().rules(), entry.index());
-            useKeys(change.configuration());
-            sessions.use(change.configuration());
-            poison.applied(entry, change.configuration(), suspend);
-            generations.apply(change.configuration().decisions(), entry.index());
-            versions.apply(change.configuration().decisions(), entry.index());
+            reconfigure(entry, change.configuration(), suspend);
             replies.passed(entry.id());
         } else {
             replies.passed(entry.id());
+        }
+    }
+
+    private void reconfigure(LogEntry entry, Configuration configuration, Runnable suspend) {
+        useFormats(configuration.rules(), entry.index());
+        useKeys(configuration);
+        sessions.use(configuration);
+        poison.applied(entry, configuration, suspend);
+        generations.apply(configuration.decisions(), entry.index());
+        if (versions.apply(configuration.decisions(), entry.index())) {
+            entries.onMigration(entry.index());
         }
     }
 

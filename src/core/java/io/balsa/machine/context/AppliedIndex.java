@@ -6,7 +6,10 @@ import io.balsa.machine.quota.Usage;
 import io.balsa.model.EffectReport;
 import io.balsa.store.Engine;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * How far a server has applied its log, and when something will expire. The applier updates it once per batch;
@@ -16,6 +19,9 @@ import java.util.Optional;
 public final class AppliedIndex {
     private volatile long index;
     private volatile long lastChange;
+    private volatile long lastDeletion;
+    private volatile Map<String, CommandRuns> commands = Map.of();
+    private volatile Supplier<long[]> segmentBounds = () -> new long[] {Long.MAX_VALUE};
     private volatile long generation;
     private volatile long date;
     private volatile long nextExpiry = SessionMachine.NEVER;
@@ -93,8 +99,34 @@ public final class AppliedIndex {
         return lastChange;
     }
 
-    public void changedAt(long entry) {
-        lastChange = entry;
+    /** Returns the last applied entry that may have deleted or overwritten something. It is as new as the last change. */
+    public long lastDeletion() {
+        return lastDeletion;
+    }
+
+    public void changedAt(long change, long deletion) {
+        lastChange = change;
+        lastDeletion = deletion;
+    }
+
+    /** Returns the last applied command before a segment for each name of a state machine; 0 where there is none. */
+    public Map<String, Long> lastCommandsUpTo(long base) {
+        Map<String, Long> last = new TreeMap<>();
+        commands.forEach((name, runs) -> last.put(name, runs.lastUpTo(base)));
+        return last;
+    }
+
+    public void hasCommands(Map<String, CommandRuns> byName) {
+        commands = byName;
+    }
+
+    /** See {@link io.balsa.storage.SegmentedLog#bounds}. */
+    public long[] segmentBounds() {
+        return segmentBounds.get();
+    }
+
+    public void followsSegments(Supplier<long[]> bounds) {
+        segmentBounds = bounds;
     }
 
     public void advance(long to) {

@@ -4,6 +4,8 @@ import io.balsa.InternalApi;
 import io.balsa.machine.HostedMachine;
 import io.balsa.machine.HostedMachines;
 import io.balsa.machine.session.CommandResult;
+import io.balsa.model.ByteReader;
+import io.balsa.model.ByteWriter;
 import io.balsa.protocol.AppliedCommands;
 import io.balsa.protocol.reply.ClientReply.Status;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.TreeMap;
  * (§8), and commands that a session, a quota, an operator or the state machine has refused.
  *
  * <p>This is not part of the replicated state. A server knows only the entries that it has applied itself, since it
- * last restored a snapshot.
+ * last got a snapshot from a leader.
  */
 @InternalApi
 public final class IgnoredCommands {
@@ -40,16 +42,17 @@ public final class IgnoredCommands {
         this.distinct = machines.all().toArray(HostedMachine[]::new);
     }
 
-    /** Takes the result of each command, in the order of the log. */
-    public void note(long index, byte[] command, CommandResult result) {
+    /** Takes the result of each command, in the order of the log. Returns whether the command was ignored. */
+    public boolean note(long index, byte[] command, CommandResult result) {
         if (result.status() == Status.DONE && result.index() == index && !isRefused(command, result.reply())) {
-            return;
+            return false;
         }
         Map.Entry<Long, Long> newest = runs.lastEntry();
         runs.put(newest != null && newest.getValue() == index - 1 ? newest.getKey() : index, index);
         if (runs.size() > MOST_RUNS) {
             firstKnown = runs.pollFirstEntry().getValue() + 1;
         }
+        return true;
     }
 
     /** Looks at the reply first, because finding the state machine of a command allocates its name. */
@@ -71,6 +74,20 @@ public final class IgnoredCommands {
     public void restored(long index) {
         runs.clear();
         firstKnown = index + 1;
+    }
+
+    public void write(ByteWriter out) {
+        out.number(firstKnown)
+                .list(runs.entrySet(), (to, run) -> to.number(run.getKey()).number(run.getValue()));
+    }
+
+    /** Takes back what {@link #write} has written, up to the index that was {@link #restored}. */
+    public <E extends Exception> void read(ByteReader<E> in, long upTo) throws E {
+        firstKnown = Math.min(in.number(), upTo + 1);
+        for (int left = in.count(); left > 0; left--) {
+            runs.put(in.number(), Math.min(in.number(), upTo));
+        }
+        runs.tailMap(upTo, false).clear();
     }
 
     AppliedCommands answer(AppliedCommands.Query query, long generation, long lastApplied) {

@@ -102,6 +102,11 @@ final class Session {
         return before - bytes;
     }
 
+    /** Returns the index of the command with the lowest sequence whose reply is kept; the largest long if none is. */
+    long firstKeptIndex() {
+        return head == end ? Long.MAX_VALUE : Math.abs(indexes[head]);
+    }
+
     /** Forgets all kept replies. Returns their size in bytes. */
     long settleAll() {
         return head == end ? 0 : settle(sequences[end - 1] + 1);

@@ -81,6 +81,9 @@ public final class Sessions {
     private int untilTrim = TRIM_INTERVAL;
     private long replyBytes;
 
+    private boolean hasEndedAny;
+    private long oldestDroppedReply = Long.MAX_VALUE;
+
     /** The sessions of a machine that has applied nothing yet. */
     public Sessions(HostedMachine machine) {
         this.machine = machine;
@@ -93,6 +96,8 @@ public final class Sessions {
      */
     public void begin(long index, long time) {
         this.index = index;
+        hasEndedAny = false;
+        oldestDroppedReply = Long.MAX_VALUE;
         now = Math.max(now, time);
         if (now >= earliestEnd) {
             endExpired();
@@ -101,6 +106,16 @@ public final class Sessions {
             machine.timed().get().expire(origin(0));
         }
         limits.quota().measureIfDue(now);
+    }
+
+    /** Returns whether a session has ended at the current entry. */
+    public boolean hasEndedAny() {
+        return hasEndedAny;
+    }
+
+    /** Returns the index of the oldest command whose reply the current entry has dropped; else the largest long. */
+    public long oldestDroppedReply() {
+        return oldestDroppedReply;
     }
 
     /** Returns the log time of the last applied entry, in ms. */
@@ -185,7 +200,8 @@ public final class Sessions {
             return CommandResult.refused(Status.SESSION_EXPIRED, index);
         }
         long floor = keepsOrder ? Math.abs(command.firstUnacknowledged()) : command.firstUnacknowledged();
-        replyBytes -= recent.settle(floor);
+        long firstKept = recent.firstKeptIndex();
+        dropped(firstKept, recent.settle(floor));
         CommandResult result = applyOnce(command);
         trimIfDue();
         long end = recent.end();
@@ -344,12 +360,21 @@ public final class Sessions {
     }
 
     void dropReplies(Session session) {
-        replyBytes -= session.settleAll();
+        long firstKept = session.firstKeptIndex();
+        dropped(firstKept, session.settleAll());
+    }
+
+    private void dropped(long firstIndex, long bytes) {
+        replyBytes -= bytes;
+        if (bytes > 0) {
+            oldestDroppedReply = Math.min(oldestDroppedReply, firstIndex);
+        }
     }
 
     /** Ends a session that was just removed from the table. */
     void forget(long id, Session session) {
         replyBytes -= session.bytes();
+        hasEndedAny = true;
         refusesOpening = false;
         if (id == recentId) {
             recentId = 0;

@@ -94,9 +94,9 @@ public final class SnapshotPolicy {
         return entries > 0;
     }
 
-    /** Returns the last index of the newest snapshot, or of the one in progress. */
-    public long covered() {
-        return covered.index();
+    /** Returns the last entry of the newest snapshot, or of the one in progress. */
+    public EntryId covered() {
+        return covered;
     }
 
     /** Returns the metadata of a snapshot taken now; empty when nothing new was applied, or no configuration yet. */

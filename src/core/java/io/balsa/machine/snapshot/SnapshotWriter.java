@@ -6,6 +6,7 @@ import io.balsa.model.EntryId;
 import io.balsa.model.Snapshot;
 import io.balsa.protocol.Local;
 import io.balsa.storage.CorruptionException;
+import io.balsa.storage.CoveredEntries;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.StorageFullException;
@@ -41,7 +42,7 @@ public final class SnapshotWriter {
      * Writes a state as a draft. Answered to the raft actor by {@link Local.SnapshotWritten} or {@link
      * Local.SnapshotFailed}.
      */
-    public record Write(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine, Optional<Checkpoint> checkpoint)
+    public record Write(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine, Optional<Checkpoint> checkpoint, CoveredEntries.Facts covered)
             implements Command {}
 
     /** Adds the files of the checkpoint to a draft that the applier has begun. Answered like a {@link Write}. */
@@ -153,6 +154,7 @@ public final class SnapshotWriter {
         store.finish(
                 draft, write.checkpoint().isPresent() ? write.checkpoint().get().files() : List.of());
         write.checkpoint().ifPresent(Checkpoint::close);
+        store.coveredEntries().write(write.snapshot().last(), write.covered());
         return Optional.of(new Local.SnapshotWritten(write.snapshot()));
     }
 

@@ -29,15 +29,22 @@ public final class VersionChanges {
         machines.values().forEach(machine -> running.put(machine, machine.oldestVersion()));
     }
 
-    /** Applies the entry of a configuration: upgrades each machine to its version, one step at a time. */
-    public void apply(Decisions decisions, long index) {
+    /**
+     * Applies the entry of a configuration: upgrades each machine to its version, one step at a time.
+     *
+     * @return whether any machine was upgraded
+     */
+    public boolean apply(Decisions decisions, long index) {
         supported.require(decisions);
+        boolean upgrades = machines.entrySet().stream()
+                .anyMatch(machine -> running.get(machine.getValue()) < decisions.version(machine.getKey()));
         machines.forEach((name, machine) -> {
             for (int next = running.get(machine) + 1; next <= decisions.version(name); next++) {
                 upgrade(name, next, index);
                 running.put(machine, next);
             }
         });
+        return upgrades;
     }
 
     private void upgrade(String name, int version, long index) {

@@ -3,6 +3,7 @@ package io.balsa.role.replica;
 import io.balsa.Consistency;
 import io.balsa.InternalApi;
 import io.balsa.machine.DateUse;
+import io.balsa.machine.HostedMachines;
 import io.balsa.machine.StateMachine;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.quota.StoreUsage;
@@ -25,6 +26,7 @@ import io.balsa.storage.ReplicaFiles;
 import io.balsa.storage.Storage;
 import io.balsa.store.Engine;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -123,7 +125,8 @@ public final class LocalReplica implements Replica {
         this.clocks = new VoterClocks(node, code.dateUse());
         this.effectAlarms = new EffectAlarms(node);
         this.greetingNumber = new GreetingNumber(node);
-        this.purge = new Purge(node, applied);
+        this.purge = new Purge(node, applied, HostedMachines.of(code.machine()));
+        applied.followsSegments(node.workers().storage().log()::bounds);
     }
 
     /** Counts the ticks and the greetings of peers. */
@@ -299,7 +302,13 @@ public final class LocalReplica implements Replica {
                 applied.engine().map(engine -> storeStatus(usage.onDisk(), engine)),
                 placement.sets(),
                 Optional.empty(),
-                Optional.of(removedSets).filter(names -> !names.isEmpty()));
+                Optional.of(removedSets).filter(names -> !names.isEmpty()),
+                droppedCommands());
+    }
+
+    private Optional<Map<String, Long>> droppedCommands() {
+        long base = node.log().base().index();
+        return base > 0 && applied.get() >= base ? Optional.of(applied.lastCommandsUpTo(base)) : Optional.empty();
     }
 
     private StoreStatus storeStatus(StoreUsage usage, Engine.Stats engine) {
@@ -323,6 +332,7 @@ public final class LocalReplica implements Replica {
         store.roomAlarm().ifPresent(alarms::add);
         poison.alarm().ifPresent(alarms::add);
         store.snapshotAlarm().ifPresent(alarms::add);
+        purge.alarm().ifPresent(alarms::add);
         alarms.addAll(node.otherHistories().alarms(node.settings().membership().join()));
         node.peers().addresses().alarm().ifPresent(alarms::add);
         machines.alarm().ifPresent(alarms::add);

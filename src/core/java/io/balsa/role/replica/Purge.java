@@ -1,6 +1,7 @@
 package io.balsa.role.replica;
 
 import io.balsa.journal.Journal;
+import io.balsa.machine.HostedMachines;
 import io.balsa.machine.apply.Applier;
 import io.balsa.machine.context.AppliedIndex;
 import io.balsa.machine.snapshot.SnapshotWriter;
@@ -19,6 +20,9 @@ import java.util.function.Consumer;
  * Removes deleted and overwritten data from all files of this server, in any role. Each step leaves a folder that
  * ordinary snapshots and compaction could have left, so a crash needs no recovery of its own: the purge begins again.
  * Commands go on meanwhile.
+ *
+ * <p>An operator's purge drops the whole log. One by the deadline drops the entries before a cut that the {@link
+ * PurgeSchedule} has made earlier.
  */
 final class Purge {
 
@@ -31,16 +35,27 @@ final class Purge {
     /** The pause after a failure doubles at most this often. */
     private static final int MOST_DOUBLINGS = 6;
 
-    /** What a purge waits for, in this order. A clean snapshot alone needs only three of the steps. */
+    /** One failure may be a backup in the way. So many in a row raise the alarm. */
+    private static final int ALARMING_FAILURES = 2;
+
+    /** What a run is for. */
+    private enum Cause {
+        OPERATOR,
+        DEADLINE,
+        /** Only a snapshot without deleted data is needed, and no file is removed. */
+        BACKUP
+    }
+
+    /** What a run waits for, in this order. No cause needs all of the steps. */
     private enum Step {
         NONE,
         /** A new entry is applied, at which all that has expired leaves the state, such as the replies of sessions. */
         ENTRY,
         /** The engine rewrites its tables. */
         STATE,
-        /** The log continues in a new file. */
+        /** The log is cut: it continues in a new file. */
         SEGMENT,
-        /** A snapshot covers all older segments. */
+        /** A snapshot covers the segments before the cut. */
         SNAPSHOT,
         OLD_SNAPSHOTS,
         /** The older snapshots could not be deleted, for instance because a backup reads one. Only that is repeated. */
@@ -53,6 +68,7 @@ final class Purge {
     private final Node node;
     private final AppliedIndex applied;
     private final PurgeSchedule schedule;
+    private final PurgeAlarm alarm;
     private final List<Waiter> waiters = new ArrayList<>();
 
     /** The highest index that an operator has asked for. */
@@ -61,27 +77,36 @@ final class Purge {
     private Step step = Step.NONE;
     private long run;
     private long reportedRun;
-    private boolean isWhole;
+    private Cause cause = Cause.BACKUP;
     private long begunAt;
 
     /** This run removes what the entries up to here have deleted. */
     private long upTo;
+
+    /** The last entry that this run drops. */
+    private long cut;
+
+    /** Only the log still has what the entries up to here have deleted, so one snapshot serves several cuts. */
+    private long cleanUpTo;
 
     /** The entry that the step {@code ENTRY} or {@code SNAPSHOT} needs. */
     private long needed;
 
     private boolean awaitsSnapshot;
     private Optional<String> obstacle = Optional.empty();
+    private String lastFailure = "";
     private long failedAt;
     private int failures;
 
     /** Only a start sets a redo log aside, so requests look at the disk only while there is one. */
     private Optional<String> keptRedoLog;
 
-    Purge(Node node, AppliedIndex applied) {
+    Purge(Node node, AppliedIndex applied, HostedMachines machines) {
         this.node = node;
         this.applied = applied;
-        this.schedule = new PurgeSchedule(node, applied);
+        this.alarm = new PurgeAlarm(node, machines);
+        this.schedule =
+                new PurgeSchedule(node, applied, () -> alarm.uncheckedMachine().isEmpty());
         this.keptRedoLog = node.workers().storage().keptRedoLog();
     }
 
@@ -138,7 +163,16 @@ final class Purge {
         return index > last ? Optional.of(last + 1) : Optional.empty();
     }
 
+    Optional<Alarm> alarm() {
+        boolean keepsFailing = failures >= ALARMING_FAILURES && (isRequested() || schedule.untilDue() == 0);
+        return alarm.of(schedule, keepsFailing ? Optional.of(lastFailure) : schedule.cutObstacle());
+    }
+
     long untilWork() {
+        return Math.min(untilStep(), schedule.untilTick());
+    }
+
+    private long untilStep() {
         if (obstacle.isPresent()) {
             return node.clock().until(pause(), failedAt);
         }
@@ -146,7 +180,7 @@ final class Purge {
     }
 
     private Duration pause() {
-        return node.settings().snapshots().retry().multipliedBy(1L << Math.min(failures - 1, MOST_DOUBLINGS));
+        return node.settings().snapshots().retry().multipliedBy(1L << Math.clamp(failures - 1, 0, MOST_DOUBLINGS));
     }
 
     private boolean isRequested() {
@@ -155,7 +189,7 @@ final class Purge {
 
     void tick() {
         schedule.tick();
-        if (untilWork() == 0 && !failsOnLostFolder()) {
+        if (untilStep() == 0 && !failsOnLostFolder()) {
             obstacle = Optional.empty();
             proceed();
         }
@@ -187,14 +221,31 @@ final class Purge {
     private void begin() {
         run++;
         begunAt = node.clock().now();
-        isWhole = applied.get() >= requested && isRequested();
-        if (!isWhole && schedule.untilDue() == 0) {
-            isWhole = true;
-            needed = node.log().last().index() + 1;
-            step = Step.ENTRY;
-        } else if (isWhole || waiters.stream().anyMatch(waiter -> waiter.index() <= applied.get())) {
+        if (applied.get() >= requested && isRequested()) {
+            cause = Cause.OPERATOR;
+            compactState();
+        } else if (schedule.untilDue() == 0) {
+            beginByDeadline();
+        } else if (waiters.stream().anyMatch(waiter -> waiter.index() <= applied.get())) {
+            cause = Cause.BACKUP;
             compactState();
         }
+    }
+
+    private void beginByDeadline() {
+        cause = Cause.DEADLINE;
+        cut = schedule.dueIndex();
+        if (cleanUpTo >= cut && waiters.isEmpty()) {
+            dropSegments();
+        } else {
+            needed = node.log().last().index() + 1;
+            step = Step.ENTRY;
+        }
+    }
+
+    private void dropSegments() {
+        step = Step.OLD_SEGMENTS;
+        node.workers().journal().tell(new Journal.EndPurge(run, cut));
     }
 
     private void compactState() {
@@ -204,26 +255,32 @@ final class Purge {
     }
 
     void onStep(Local.PurgeStep done) {
-        if (done.run() != run || failsOnLostFolder()) {
-            return;
+        if (done.run() == PurgeSchedule.CUT) {
+            schedule.onCut(done);
+        } else if (done.run() == run && !failsOnLostFolder()) {
+            onOwnStep(done);
         }
+    }
+
+    private void onOwnStep(Local.PurgeStep done) {
         if (step == Step.OLD_SNAPSHOTS
                 && done.index() < node.logCompaction().last().index()
                 && done.obstacle().isPresent()) {
             takeSnapshot(); // a newer one was published in the meantime
         } else if (done.obstacle().isPresent()) {
             onObstacle(done.obstacle().get());
-        } else if (step == Step.STATE && isWhole) {
+        } else if (step == Step.STATE && cause == Cause.OPERATOR) {
             step = Step.SEGMENT;
             needed = done.index();
             node.workers().journal().tell(new Journal.BeginSegment(Optional.of(run)));
         } else if (step == Step.STATE || step == Step.SEGMENT) {
             needed = Math.max(step == Step.SEGMENT ? needed : 0, done.index());
+            cut = step == Step.SEGMENT ? done.index() : cut;
             step = Step.SNAPSHOT;
             takeSnapshot();
         } else if (step == Step.OLD_SNAPSHOTS) {
-            step = Step.OLD_SEGMENTS;
-            node.workers().journal().tell(new Journal.EndPurge(run, upTo, done.index()));
+            cleanUpTo = upTo;
+            dropSegments();
         } else {
             finish();
         }
@@ -241,8 +298,8 @@ final class Purge {
 
     private void takeSnapshot() {
         if (hasSnapshot()) {
-            step = isWhole ? Step.OLD_SNAPSHOTS : Step.NONE;
-            if (isWhole) {
+            step = cause == Cause.BACKUP ? Step.NONE : Step.OLD_SNAPSHOTS;
+            if (cause != Cause.BACKUP) {
                 node.workers()
                         .writer()
                         .tell(new SnapshotWriter.KeepOnly(
@@ -251,7 +308,7 @@ final class Purge {
             answer(upTo, Optional.empty()); // last, because a waiter may ask for the next snapshot
         } else if (!awaitsSnapshot && applied.get() >= needed) {
             awaitsSnapshot = true;
-            node.logCompaction().take(this::onSnapshotEnded);
+            node.logCompaction().take(cause == Cause.OPERATOR, this::onSnapshotEnded);
         } else if (!awaitsSnapshot && reportedRun != run && !node.clock().isWithin(LONG_WAIT, begunAt)) {
             reportedRun = run;
             warn("it has not applied entry " + needed + ", which needs a leader and no poison command");
@@ -262,30 +319,44 @@ final class Purge {
         return node.logCompaction().last().index() >= needed;
     }
 
-    /** After a failure the purge stays at this step, because each new run would add a segment to the log. */
+    /** After a failure an operator's purge stays at this step, because each new run would add a segment to the log. */
     private void onSnapshotEnded(Optional<String> refusal) {
         awaitsSnapshot = false;
         if (step == Step.SNAPSHOT && hasSnapshot()) {
             takeSnapshot();
-        } else if (step == Step.SNAPSHOT) {
-            refusal.ifPresent(reason -> fail("it takes no snapshot: " + reason));
+        } else if (step == Step.SNAPSHOT && refusal.isPresent()) {
+            step = cause == Cause.OPERATOR ? step : Step.NONE;
+            fail("it takes no snapshot: " + refusal.get());
         }
     }
 
     private void finish() {
         step = Step.NONE;
         failures = 0;
-        node.workers().applier().tell(new Applier.ForgetChanges(upTo));
-        schedule.onPurged(upTo, begunAt, node.logCompaction().last().index());
-        node.logger().info("{} has purged what was deleted up to index {}", node.id(), upTo);
+        long index = cause == Cause.OPERATOR ? upTo : cut;
+        node.workers().applier().tell(new Applier.ForgetChanges(index));
+        if (cause == Cause.OPERATOR) {
+            // The snapshot counts as a change after a restart, so the mark includes it if nothing has changed since.
+            schedule.onPurgedEarly(
+                    applied.lastChange() > upTo
+                            ? upTo
+                            : node.logCompaction().last().index(),
+                    begunAt);
+        } else {
+            schedule.onPurged(cut);
+        }
+        node.logger().info("{} has purged what was deleted up to index {}", node.id(), index);
     }
 
     private void fail(String reason) {
-        obstacle = Optional.of(reason);
-        failedAt = node.clock().now();
-        failures++;
-        warn(reason);
-        answer(Long.MAX_VALUE, obstacle);
+        if (cause != Cause.BACKUP || node.hasLostFolder()) {
+            obstacle = Optional.of(reason);
+            lastFailure = reason;
+            failedAt = node.clock().now();
+            failures++;
+            warn(reason);
+        }
+        answer(Long.MAX_VALUE, Optional.of(reason));
     }
 
     private void warn(String reason) {
@@ -304,6 +375,7 @@ final class Purge {
         run++;
         step = Step.NONE;
         obstacle = Optional.empty();
+        cleanUpTo = 0;
         schedule.onInstalled();
     }
 }

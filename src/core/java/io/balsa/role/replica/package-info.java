@@ -18,7 +18,7 @@
  * a state is replaced          Refill                                  LeaderUpkeep#keepReplicas
  * a command fails              Poison                                  LeaderUpkeep#skip
  * the state's disk is unwell   StoreHealth
- * deleted data must leave      Purge, PurgeSchedule                    LeaderUpkeep#keepPurges
+ * deleted data must leave      Purge, PurgeSchedule, PurgeAlarm        LeaderUpkeep#keepPurges
  * the state grows              Quotas                                  Quotas#agreed
  * members run other code       FormatLevels, MachineVersions           LeaderUpkeep#proceed
  * a learner is to vote         PeerMachines                            LearnerCheck, DigestRounds

@@ -62,7 +62,7 @@ public final class LogCompaction {
             workers.applier().tell(new Applier.TakeSnapshot());
         } else if (awaitingSegment.size() + waiting.size() >= MAX_WAITING) {
             answer(request, Optional.of("too many requests are waiting"));
-        } else if (node.settings().replica().purgeWithin().isZero() || node.hasLostFolder()) {
+        } else if (node.settings().replica().purging().within().isZero() || node.hasLostFolder()) {
             waiting.add(request);
             workers.applier().tell(new Applier.TakeSnapshot());
         } else {
@@ -95,11 +95,13 @@ public final class LogCompaction {
      * Takes a snapshot, unless one is in progress or nothing is new. It costs no follower or subscriber an entry,
      * because the log keeps as much as it could have had without this snapshot.
      *
+     * @param isAsked whether an operator has asked for it, so that it may replace the log without a check
      * @param then gets the reason if the snapshot has failed
      */
-    public void take(Consumer<Optional<String>> then) {
+    public void take(boolean isAsked, Consumer<Optional<String>> then) {
         listeners.add(then);
-        workers.applier().tell(new Applier.TakeSnapshot());
+        boolean isTrusted = isAsked || node.settings().replica().purging().snapshotsAreWhole();
+        workers.applier().tell(isTrusted ? new Applier.TakeSnapshot() : new Applier.TakeCheckedSnapshot());
     }
 
     /** A snapshot file is written. It is published when the log is on disk up to the snapshot's last entry. */

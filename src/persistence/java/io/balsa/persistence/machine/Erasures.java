@@ -97,6 +97,10 @@ final class Erasures {
         return removing.thenStartTimer("erasure " + rest.erasure(), rest, PAUSE);
     }
 
+    boolean hasErased(StoreView view, Header header) {
+        return erased.get(view, header.persistenceId()).isPresent();
+    }
+
     Optional<Found> find(StoreView view, Criteria criteria) {
         return snapshots.find(view, new FindSnapshot(visible(view, criteria)));
     }

@@ -2,12 +2,14 @@ package io.balsa.persistence.machine;
 
 import io.balsa.InternalApi;
 import io.balsa.client.ConnectionSource;
+import io.balsa.machine.KnowsDeletions;
 import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.machine.VersionedByLevel;
 import io.balsa.persistence.machine.HistoryRequests.AppendAll;
 import io.balsa.persistence.machine.HistoryRequests.Page;
 import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
 import io.balsa.persistence.machine.HistoryRequests.Rows;
+import io.balsa.persistence.machine.HistoryRequests.Written;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Erased;
 import io.balsa.persistence.machine.Inspection.Result;
@@ -24,13 +26,14 @@ import io.balsa.typed.DiskHandlers;
 import io.balsa.typed.Effect;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.TypedDiskMachine;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The state machine that stores the events, snapshots and durable states of Pekko Persistence. Every node must run it
  * under the name {@value #NAME}, usually through {@code raft.machines.journal}.
  */
-public final class JournalMachine extends TypedDiskMachine implements VersionedByLevel {
+public final class JournalMachine extends TypedDiskMachine implements VersionedByLevel, KnowsDeletions {
     /** The name under which the plug-ins address this state machine. */
     public static final String NAME = "journal";
 
@@ -53,6 +56,9 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
     private final Erasures erasures = new Erasures(this::table, events, states, snapshots);
     private final Histories histories = new Histories(events, states, imports::isOpen);
 
+    /** The index of the last command that has only added events or a snapshot. No command depends on it. */
+    private long lastAddition;
+
     /** Creates the state machine with nothing applied to it. */
     public JournalMachine() {}
 
@@ -70,7 +76,7 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
     protected DiskHandlers handlers() {
         return imports.addedTo(snapshots.addedTo(histories.addedTo(newHandlers())))
                 .after(new FirstJournal(), (_, store) -> offsets.endVersion1(store))
-                .onCommand(AppendAll.class, (store, all) -> histories.append(store, all.generation(), all.writes()))
+                .onCommand(AppendAll.class, this::append)
                 .onQuery(
                         ReadEvents.class,
                         (view, read) -> events.read(histories.open(view), read, erasures.covers(view, read)))
@@ -78,9 +84,27 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
                 .onQuery(Recover.class, this::recover)
                 .onCommandWithEffect(Erase.class, this::erase)
                 .onTimer(Erasures.Remains.class, erasures::onTimer)
-                .onCommandWithEffect(SaveSnapshot.class, erasures::saveUnlessErased)
+                .onCommandWithEffect(SaveSnapshot.class, this::save)
                 .onQuery(FindSnapshot.class, (view, find) -> erasures.find(view, find.criteria()))
                 .onQuery(ShowSnapshots.class, (view, show) -> Inspection.show(erasures, snapshots, view, show));
+    }
+
+    @InternalApi
+    @Override
+    public boolean hasDeletedAt(long index) {
+        return index != lastAddition;
+    }
+
+    /** This replaces only counters and rows of indexes, which have nothing that the new ones lack. */
+    private List<Written> append(Store store, AppendAll all, Origin origin) {
+        lastAddition = origin.index();
+        return histories.append(store, all.generation(), all.writes());
+    }
+
+    private Effect<Object, Optional<Long>> save(Store store, SaveSnapshot save, Origin origin) {
+        lastAddition =
+                snapshots.has(store, save.header()) || erasures.hasErased(store, save.header()) ? 0 : origin.index();
+        return erasures.saveUnlessErased(store, save, origin);
     }
 
     private Effect<Object, Erased> erase(Store store, Erase erase, Origin origin) {

@@ -87,6 +87,10 @@ final class SnapshotTables {
         return old.isPresent() ? discard(store, old.get(), effect) : effect;
     }
 
+    boolean has(StoreView view, Header header) {
+        return snapshots.get(view, keyOf(header)).isPresent();
+    }
+
     Effect<Object, Void> abort(Store store, AbortUpload abort, Origin origin) {
         return abortAnd(store, abort.upload(), Effect.none());
     }

@@ -119,6 +119,8 @@ public record Finding(
         // [Replace the value](troubleshooting.md#would-not-come-back-from-a-snapshot) that would not survive
         // serialization.
         SNAPSHOT_REFUSED(Scope.GROUP),
+        // [Deleted data](guarantees.md#deleted-data) stays in the node's files. Follow the advice in the finding.
+        PURGE_OVERDUE(Scope.GROUP),
         // Syncs (fsync) take more than 100 ms on average. Run `iostat -x 1`.
         SLOW_DISK(Scope.GROUP),
         // A node's log is far behind. Watch `bin/client.sh replication`.

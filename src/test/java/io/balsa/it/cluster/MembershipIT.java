@@ -35,6 +35,7 @@ final class MembershipIT {
     /** New nodes begin with a snapshot. Otherwise each round would take longer than the one before. */
     private static final String SHORT_LOG = """
             snapshot { max-log-entries = 20000, retain-entries = 1000, retain-size = 64 KiB }
+            purge-within = 24 h
             storage.segment-size = 256 KiB
             """;
 

@@ -60,6 +60,7 @@ final class FiveNodes implements AutoCloseable {
               store { memory = 16 MiB, quota = off }
               storage { segment-size = 256 KiB, reuse-size = 1 MiB, tail-size = 2 MiB }
               snapshot { min-log-size = 768 KiB, max-log-size = 768 KiB, retain-size = 256 KiB, retain-entries = 100 }
+              purge-within = 24 h
               verify.interval = 10 s
               http { host = "0.0.0.0", tls = on }
             }

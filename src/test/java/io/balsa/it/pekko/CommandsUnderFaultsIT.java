@@ -9,11 +9,14 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Connection;
 import io.balsa.client.LogGapException;
+import io.balsa.client.LogSubscription;
+import io.balsa.coordination.CoordinationMachines;
 import io.balsa.it.fixture.ClientKind;
 import io.balsa.it.fixture.EachClientKind;
 import io.balsa.it.fixture.LogLines;
 import io.balsa.kv.KeyValueMachine;
 import io.balsa.kv.KvCommand;
+import io.balsa.lock.protocol.LockCommand;
 import io.balsa.pekko.BalsaStreams;
 import io.balsa.pekko.CommandDelivery;
 import io.balsa.pekko.CommittedCommand;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -105,16 +109,16 @@ final class CommandsUnderFaultsIT {
     }
 
     @Test
-    void aCommandBeforeTheSnapshotOfARestartedLeaderIsAGapButOtherEntriesAreNot() {
+    void aRestartedLeaderStillKnowsTheCommandsBeforeItsSnapshot() {
         try (TestCluster cluster = single().start()) {
             Connection client = cluster.client();
             join(increment(client, 1));
-            long second = join(increment(client, 2)).index();
+            join(increment(client, 2));
             tell(cluster, fromOldest());
             String afterFirst = expect(1).bookmark();
             String afterSecond = expect(2).bookmark();
             join(client.openSession());
-            long snapshot = join(client.admin().snapshot("node-1"));
+            join(client.admin().snapshot("node-1"));
             cluster.nodes().get(0).crash();
             cluster.nodes().get(0).restart();
             join(increment(client, 3));
@@ -123,11 +127,37 @@ final class CommandsUnderFaultsIT {
             tell(cluster, fromOldest().after(afterSecond));
             expect(3);
             tell(cluster, fromOldest());
-            expect(3);
+            LongStream.rangeClosed(1, 3).forEach(this::expect);
             tell(cluster, fromOldest().after(afterFirst));
-            assertThat(gap())
-                    .extracting(LogGapException::firstMissing, LogGapException::firstAvailable)
-                    .containsExactly(second, snapshot + 1);
+            LongStream.rangeClosed(2, 3).forEach(this::expect);
+        }
+    }
+
+    @Test
+    void aPurgeIsAGapOnlyForASubscriberThatHasMissedACommandOfItsStateMachine() {
+        try (TestCluster cluster = single().start()) {
+            Connection client = cluster.client();
+            join(increment(client, 1));
+            long second = join(increment(client, 2)).index();
+            tell(cluster, fromOldest());
+            String afterFirst = expect(1).bookmark();
+            String afterSecond = expect(2).bookmark();
+            join(client.machine(CoordinationMachines.LOCKS).submit(new LockCommand.Renew().encode()));
+            join(client.admin().purge(LIMIT));
+            cluster.nodes().get(0).crash();
+            cluster.nodes().get(0).restart();
+            join(increment(client, 3));
+            expect(3);
+
+            tell(cluster, fromOldest().after(afterSecond));
+            expect(3);
+            try (LogSubscription log = client.subscribe(second + 2)) {
+                assertThat(join(log.next(LIMIT)).getFirst().index()).isGreaterThan(second + 2);
+            }
+            tell(cluster, fromOldest().after(afterFirst));
+            assertThat(gap().firstMissing()).isEqualTo(second);
+            tell(cluster, fromOldest().after(afterSecond.replaceFirst("^\\d+", String.valueOf(second + 1))));
+            assertThat(gap()).hasMessageContaining("the bookmark is from another one");
         }
     }
 
@@ -171,9 +201,7 @@ final class CommandsUnderFaultsIT {
             CommittedCommand<Increment> first =
                     join(BalsaStreams.commands(set, Increment.class).runWith(Sink.head(), kit.system()));
             Connection other = shards.get(1 - first.shard()).connection();
-            join(other.admin().snapshot("node-1"));
-            cluster.nodes().get(0).crash();
-            cluster.nodes().get(0).restart();
+            join(cluster.client().admin().purge(LIMIT));
             join(increment(other, 2));
             ActorRef<MachineActor.Request> actor = kit.spawn(MachineActor.create(set));
 

@@ -36,6 +36,7 @@ final class DiskCluster implements AutoCloseable {
             store { key-values = disk, memory = 16 MiB, quota = off }
             storage { segment-size = 256 KiB, reuse-size = 0 B, full-retry-interval = 200 ms }
             snapshot { min-log-size = 384 KiB, max-log-size = 384 KiB, retain-size = 256 KiB, retain-entries = 10 }
+            purge-within = 24 h
             snapshot { chunk-size = 16 KiB, max-in-flight = 1, retry-interval = 500 ms }
             verify.interval = 3 s
             """;

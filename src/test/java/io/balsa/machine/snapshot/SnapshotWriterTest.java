@@ -3,8 +3,10 @@ package io.balsa.machine.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.Settings;
+import io.balsa.model.EntryId;
 import io.balsa.protocol.Local;
 import io.balsa.sim.disk.SimDisk;
+import io.balsa.storage.CoveredEntries;
 import io.balsa.storage.SnapshotStore;
 import io.balsa.storage.SnapshotStoreTest;
 import java.time.Duration;
@@ -43,7 +45,7 @@ final class SnapshotWriterTest {
                         machine.write(new byte[MIB]);
                     }
                 },
-                Optional.empty()));
+                Optional.empty(), new CoveredEntries.Facts(EntryId.NONE, new byte[0])));
 
         raft.expectMessageClass(Local.SnapshotWritten.class);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(200));

@@ -123,6 +123,12 @@ public final class ReferenceLog {
         return committed.stream().filter(entry -> commands.contains(entry.id())).count();
     }
 
+    /** Whether a committed entry is a command, or was never sent to another server, so that its content is unknown. */
+    public boolean mayBeCommand(long index) {
+        EntryId id = committed.get((int) index - 1).id();
+        return commands.contains(id) || !contents.containsKey(id);
+    }
+
     /**
      * A server takes this entry for committed. What was committed before must be the same (State Machine Safety,
      * §5.4.3).

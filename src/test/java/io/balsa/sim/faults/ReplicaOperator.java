@@ -47,7 +47,10 @@ public final class ReplicaOperator {
         if (isActive()) {
             Duration interval = Duration.ofMillis(50L << random.nextInt(5));
             environment.replicas(node -> new Settings.Replica(
-                    SMALLEST_QUOTA + Math.floorMod(-node.name().hashCode(), 5), interval, false, purgeWithin()));
+                    SMALLEST_QUOTA + Math.floorMod(-node.name().hashCode(), 5),
+                    interval,
+                    false,
+                    new Settings.Purging(purgeWithin(), false, true)));
             // A member with a damaged disk cannot be upgraded, and would keep the cluster at its level.
             boolean upgrades =
                     random.nextBoolean() && !plan.runConditions().faults().contains(FaultKind.FILE_DAMAGE);

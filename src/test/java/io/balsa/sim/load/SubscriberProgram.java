@@ -13,10 +13,13 @@ import io.balsa.sim.network.SimNetwork.Transmission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
- * A program with a {@link LogSubscription}. It must get the committed entries once and in order, or be told of a gap.
- * After the faults it loses the route to its server for good, and must still reach the end of the log.
+ * A program with a {@link LogSubscription}. It must get the committed entries once and in order. It may miss dropped
+ * entries that were no applied commands, and is told of a gap only if a command was dropped.
+ *
+ * <p>After the faults it loses the route to its server for good, and must still reach the end of the log.
  */
 final class SubscriberProgram extends ApiProgram {
     private static final Duration WAIT = Duration.ofSeconds(1);
@@ -76,6 +79,10 @@ final class SubscriberProgram extends ApiProgram {
 
     private void onEntries(LogSubscription log, List<LogEntry> entries) {
         for (LogEntry entry : entries) {
+            if (entry.index() > next && isCompacted() && !hasApplied(next, entry.index())) {
+                counts().add("droppedEntriesPassed", 1);
+                next = entry.index();
+            }
             if (entry.index() != next || !cluster().safety().reference().isCommitted(entry)) {
                 require(false, "Subscribers get the committed log", entry + " instead of the entry " + next);
             }
@@ -89,15 +96,28 @@ final class SubscriberProgram extends ApiProgram {
     private void onFailure(Throwable failure) {
         note("has lost its subscription: " + failure);
         if (failure instanceof LogGapException gap) {
-            boolean isCompacted = cluster().ids().stream()
-                    .anyMatch(id -> cluster().safety().observed(id).snapshot().index() >= next);
-            require(isCompacted && gap.firstMissing() == next && gap.firstAvailable() > next, "Gaps are real", gap);
+            long first = gap.firstMissing();
+            boolean followsOn = first >= next && !hasApplied(next, first);
+            require(isCompacted() && followsOn && gap.firstAvailable() > first, "Gaps are real", gap);
+            boolean hasCommand = LongStream.range(first, gap.firstAvailable())
+                    .anyMatch(cluster().safety().reference()::mayBeCommand);
+            require(hasCommand, "No gap without a dropped command", gap);
             counts().add("logGaps", 1);
             next = committed() + 1;
         } else {
             require(failure instanceof UnavailableException && !hasRead, "A subscription outlasts any outage", failure);
         }
         run(process().ofProgram());
+    }
+
+    private boolean isCompacted() {
+        return cluster().ids().stream()
+                .anyMatch(id -> cluster().safety().observed(id).snapshot().index() >= next);
+    }
+
+    private boolean hasApplied(long from, long before) {
+        return LongStream.range(from, before)
+                .anyMatch(cluster().safety().reference().applied()::containsKey);
     }
 
     @Override

@@ -194,12 +194,16 @@ public final class ShardedNode {
 
     /** Gives the next process a deadline for purges, and says where it keeps a key-value store. */
     public ShardedNode purgeWithin(Duration limit, Tuning tuning, boolean onDisk) {
+        return purge(new Settings.Purging(limit, false, true), tuning, onDisk);
+    }
+
+    public ShardedNode purge(Settings.Purging purging, Tuning tuning, boolean onDisk) {
         SimSettings usual = SimSettings.usual(tuning);
         settings = new SimSettings(
                         tuning,
                         usual.timing(),
                         usual.membership(),
-                        new Settings.Replica(0, Duration.ZERO, false, limit),
+                        new Settings.Replica(0, Duration.ZERO, false, purging),
                         new Settings.Store(onDisk, 1 << 20, 1 << 11, 0, 2, Duration.ZERO, Duration.ofMinutes(1)))
                 .of(id(), settings.bootstrap());
         return this;
