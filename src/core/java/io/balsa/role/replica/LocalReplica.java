@@ -278,7 +278,7 @@ public final class LocalReplica implements Replica {
                         .filter(causes -> !causes.isEmpty()),
                 clocks.own(),
                 quotas.offer(),
-                purge.wantedEntry());
+                purge.wantedEntry().or(store::wantedEntry));
     }
 
     @Override

@@ -39,9 +39,16 @@ final class StoreHealth {
         damages++;
     }
 
-    /** The index of the newest snapshot if a file of it is damaged, so that another must replace it; otherwise -1. */
+    /** The index after which a snapshot must replace a damaged file of the newest one or of the log; otherwise -1. */
     long damagedSnapshot() {
-        return damagedSnapshot == node.logCompaction().last().index() ? damagedSnapshot : -1;
+        long ofSnapshot = damagedSnapshot == node.logCompaction().last().index() ? damagedSnapshot : -1;
+        return Math.max(ofSnapshot, node.logCompaction().damagedLogEnd());
+    }
+
+    /** Returns the entry that the leader should append, because the next snapshot needs one even in an idle group. */
+    Optional<Long> wantedEntry() {
+        long last = node.log().last().index();
+        return damagedSnapshot() >= last ? Optional.of(last + 1) : Optional.empty();
     }
 
     /**
@@ -67,7 +74,13 @@ final class StoreHealth {
             countDamage();
             damagedSnapshot = node.logCompaction().last().index();
             node.logger()
-                    .warn("{} replaces a snapshot with a damaged file; check its disk: {}", node.id(), found.problem());
+                    .warn(
+                            "{} replaces a damaged file by a new snapshot; check its disk: {}",
+                            node.id(),
+                            found.problem());
+        }
+        if (found.isOfLog()) {
+            node.logCompaction().replaceDamagedLog();
         }
     }
 

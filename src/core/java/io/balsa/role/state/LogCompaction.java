@@ -34,6 +34,10 @@ public final class LogCompaction {
     private final List<Consumer<Optional<String>>> listeners = new ArrayList<>();
     private Optional<Snapshot> newest;
     private Optional<Snapshot> written = Optional.empty();
+    private boolean damagedLogAwaitsSegment;
+
+    /** The log is damaged, and is dropped with the first snapshot after this index; -1 if it is not. */
+    private long damagedLogEnd = -1;
 
     LogCompaction(Node node) {
         this.node = node;
@@ -73,6 +77,10 @@ public final class LogCompaction {
 
     /** The snapshot comes after the new segment, or later entries would keep the old one, which it covers. */
     public void onSegmentBegun() {
+        if (damagedLogAwaitsSegment) {
+            damagedLogAwaitsSegment = false;
+            damagedLogEnd = node.log().last().index();
+        }
         if (!awaitingSegment.isEmpty()) {
             waiting.addAll(awaitingSegment);
             awaitingSegment.clear();
@@ -174,6 +182,23 @@ public final class LogCompaction {
             newest = Optional.of(snapshot);
         }
         compact(keepBytes);
+        if (damagedLogEnd >= 0 && last().index() > damagedLogEnd) {
+            damagedLogEnd = -1;
+            dropDamaged();
+        }
+    }
+
+    /** Begins a segment, so that a snapshot can replace all present ones. A start would refuse the damaged one. */
+    public void replaceDamagedLog() {
+        if (damagedLogEnd < 0) {
+            damagedLogAwaitsSegment = true;
+            workers.journal().tell(new Journal.BeginSegment(Optional.empty()));
+        }
+    }
+
+    /** The index after which a snapshot must replace a damaged log; -1 if the log is sound. */
+    public long damagedLogEnd() {
+        return damagedLogEnd;
     }
 
     /** Drops the entries that the newest snapshot covers, except those that the replica wants kept. */
