@@ -282,6 +282,13 @@ groups:
         annotations:
           summary: "Syncs on {{ $labels.instance }} take {{ $value | humanizeDuration }} (group {{ or $labels.exported_group $labels.group }})"
           description: "Check what else uses that disk. If a majority has slow disks, every command is slow."
+      - alert: BalsaDiskHangs
+        # finding: slow-disk
+        expr: raft_disk_wait_seconds > 10
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has not answered for {{ $value | humanizeDuration }}"
+          description: "That node stores nothing. Check its disk or volume."
       - alert: BalsaManyElections
         # manual: [Elections repeat](troubleshooting.md#repeated-elections). Look for pauses, and check the network.
         expr: sum by (job, namespace, instance, cluster, group, exported_cluster, exported_group) (increase(raft_elections_total{outcome="started"}[10m])) > 3
@@ -330,3 +337,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is short of CPU"
           description: "Raise its CPU limit, or move other programs off its host. If its heap is nearly full, give it more."
+      # The chart's CronJob has the name of its StatefulSet, and -backup. A Job retries for about three hours.
+      - alert: BalsaBackupFailed
+        # manual: The [chart's backup](kubernetes.md#back-up-and-restore) has failed for four hours. Needs kube-state-metrics.
+        expr: >-
+          (
+            max by (namespace, cronjob) (kube_cronjob_status_last_schedule_time)
+            unless
+            max by (namespace, cronjob) (kube_cronjob_status_last_successful_time)
+            >= max by (namespace, cronjob) (kube_cronjob_status_last_schedule_time)
+          )
+          and on (namespace, cronjob)
+          label_replace(
+            max by (namespace, pod) (last_over_time(raft_leader{pod!=""}[1d])), "cronjob", "$1-backup", "pod", "(.+)-[0-9]+"
+          )
+        for: 4h
+        labels: {severity: warning}
+        annotations:
+          summary: "The CronJob {{ $labels.cronjob }} in {{ $labels.namespace }} has not saved its backup"
+          description: "Read the log of its newest Job, and check that its volume has room."

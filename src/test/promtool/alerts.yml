@@ -455,3 +455,17 @@ tests:
             exp_annotations:
               summary: The reader mail is behind in group s-0 of cluster a
               description: 'Its events will fill the quota. Start it, or remove it with: client.sh readers remove.'
+
+  - name: a disk that hangs is named, and one with a slow sync is not
+    interval: 15s
+    input_series:
+      - {series: 'raft_disk_wait_seconds{job="balsa",instance="a1"}', values: '0+15x10'}
+      - {series: 'raft_disk_wait_seconds{job="balsa",instance="a2"}', values: '2x10'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BalsaDiskHangs
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: a1}
+            exp_annotations:
+              summary: The disk of a1 has not answered for 1m 0s
+              description: That node stores nothing. Check its disk or volume.
