@@ -70,8 +70,7 @@ final class CommandSource {
             PerShard<Connection> groups, int shard, CommandFormat<?> format, Bookmark after) {
         String log = groups.set().isPresent() ? "the shard " + groups.group(shard) : "the log";
         return BalsaStreams.resource(
-                        () -> new GroupCommands(
-                                groups.get(shard), log, groups.set().isPresent(), format, after),
+                        () -> new GroupCommands(groups.get(shard), log, format, after),
                         GroupCommands::next,
                         GroupCommands::close)
                 .mapConcat(CommandSource::oneByOne)
