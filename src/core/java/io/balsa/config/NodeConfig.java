@@ -207,13 +207,16 @@ public record NodeConfig(
 
     /**
      * Reads the files with keys and tokens that the node needs. Other programs that read this configuration do not need
-     * them. If the node has no data folder yet, also checks {@link #requirePeers its peers}.
+     * them. If the node has no data folder yet, also checks {@link #requirePeers its peers} and {@link PurgeSettings}.
      *
      * @throws BadConfigException when a file cannot be used
      */
     public void requireKeys() {
         if (!Files.isDirectory(settings.dataDir())) {
             requirePeers();
+            ConfigReader configReader = ConfigFiles.reader(actorSystemConfig, "configuration");
+            PurgeSettings.requireChoice(configReader);
+            configReader.throwIfInvalid();
         }
         boolean https = http.enabled() && http.access().tls();
         if (https || PekkoSettings.isTls(actorSystemConfig)) {

@@ -1,8 +1,6 @@
 package io.balsa.config;
 
 import com.typesafe.config.Config;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -28,15 +26,22 @@ final class PurgeSettings {
     private PurgeSettings() {}
 
     /** Call it after the settings of snapshots have been read. */
-    static Settings.Purging read(ConfigReader reader, Path dataDir) {
+    static Settings.Purging read(ConfigReader reader) {
         boolean areWhole = reader.read("raft.snapshot.restores-whole-state", ValueType.SWITCH);
         Duration within = reader.read(WITHIN, LIMIT, Duration.ZERO, Duration.ofDays(365));
-        Optional<String> raised = raisedRetention(reader).filter(_ -> isAuto(reader.config(), WITHIN));
-        if (!Files.isDirectory(dataDir)) {
-            raised.ifPresent(key -> reader.reject(
-                    key, "keeps a long log, which the daily purge would drop: " + Settings.Purging.CHOICE));
-        }
-        return new Settings.Purging(raised.isPresent() ? Duration.ZERO : within, raised.isPresent(), areWhole);
+        boolean isUndecided = conflict(reader).isPresent();
+        return new Settings.Purging(isUndecided ? Duration.ZERO : within, isUndecided, areWhole);
+    }
+
+    /** Rejects a raised retention without a deadline. Only a node that has data may start with it. */
+    static void requireChoice(ConfigReader reader) {
+        conflict(reader)
+                .ifPresent(key -> reader.reject(
+                        key, "keeps a long log, which the daily purge would drop: " + Settings.Purging.CHOICE));
+    }
+
+    private static Optional<String> conflict(ConfigReader reader) {
+        return raisedRetention(reader).filter(_ -> isAuto(reader.config(), WITHIN));
     }
 
     private static boolean isAuto(Config config, String key) {

@@ -70,7 +70,7 @@ final class SettingsReader {
                 membership(members),
                 tracing(nodeId),
                 configReader.read("raft.tls.enabled", ValueType.SWITCH) || TlsSettings.hasSecret(configReader.config()),
-                replica(dataDir),
+                replica(),
                 store(memory -> diskQuota(dataDir, members, DefaultDiskQuota.logBytes(storage, snapshots), memory)));
     }
 
@@ -345,12 +345,12 @@ final class SettingsReader {
                 configReader.read("raft.membership.listen-before-founding", ValueType.SWITCH));
     }
 
-    private Settings.Replica replica(Path dataDir) {
+    private Settings.Replica replica() {
         return new Settings.Replica(
                 quotaBytes("raft.quota", heap::quota),
                 configReader.read("raft.verify.interval", ValueType.DURATION, Duration.ZERO, Duration.ofDays(365)),
                 configReader.read("raft.verify.trust-snapshots", ValueType.SWITCH),
-                PurgeSettings.read(configReader, dataDir));
+                PurgeSettings.read(configReader));
     }
 
     private Settings.Store store(LongUnaryOperator quotaForMemory) {

@@ -27,12 +27,12 @@ import java.util.concurrent.CompletionStage;
  * cover. Each call of {@link #next} takes one step: it asks, reads entries, or returns those that are covered.
  */
 final class GroupCommands {
+    /** The bits of a bookmark's source that always come from its entry. */
+    private static final long OF_ENTRY = (1L << 27) - 1;
+
     private final Connection connection;
     private final String name;
     private final CommandFormat<?> format;
-
-    /** In a set, a bookmark names the last entry that was passed in each other shard, which may be no command. */
-    private final boolean isShard;
 
     /** Entries that have arrived and are not returned yet: at most one block of the log subscription. */
     private final Deque<LogEntry> unchecked = new ArrayDeque<>();
@@ -59,8 +59,7 @@ final class GroupCommands {
     record Entry(Bookmark bookmark, long term, Optional<byte[]> command) {}
 
     /** @param name names the log in messages */
-    GroupCommands(Connection connection, String name, boolean isShard, CommandFormat<?> format, Bookmark after) {
-        this.isShard = isShard;
+    GroupCommands(Connection connection, String name, CommandFormat<?> format, Bookmark after) {
         this.connection = connection;
         this.name = name;
         this.format = format;
@@ -131,13 +130,20 @@ final class GroupCommands {
         seeksOldest &= entries.isEmpty();
         if (comparesBookmark && !entries.isEmpty()) {
             comparesBookmark = false;
-            // The log subscription passes over a dropped entry only if that was no command.
-            boolean isPassed = unchecked.getFirst().index() > reached.position();
-            if (isPassed ? !isShard : !bookmarkOf(unchecked.removeFirst()).equals(reached)) {
+            if (!isBookmarkOfThisLog()) {
                 throw otherLog();
             }
         }
         return List.of();
+    }
+
+    /** The log subscription passes over the bookmark's entry if that is dropped, and was no command for this reader. */
+    private boolean isBookmarkOfThisLog() {
+        long first = unchecked.getFirst().index();
+        if (first == reached.position()) {
+            return ((bookmarkOf(unchecked.removeFirst()).source() ^ reached.source()) & OF_ENTRY) == 0;
+        }
+        return first == reached.position() + 1 || withGeneration(reached).equals(reached);
     }
 
     /** The next step opens a new subscription, unless the failure is final. */
@@ -171,7 +177,7 @@ final class GroupCommands {
         while (!unchecked.isEmpty() && isCovered(unchecked.getFirst())) {
             LogEntry entry = unchecked.removeFirst();
             Optional<byte[]> command = commandIn(entry, applied.orElseThrow());
-            reached = bookmarkOf(entry);
+            reached = command.isPresent() ? bookmarkOf(entry) : withGeneration(bookmarkOf(entry));
             if (command.isPresent() || unchecked.isEmpty()) {
                 entries.add(new Entry(reached, entry.term(), command));
             }
@@ -198,6 +204,15 @@ final class GroupCommands {
     private static Bookmark bookmarkOf(LogEntry entry) {
         long session = entry.payload() instanceof Payload.Command command ? command.session() : 0;
         return new Bookmark(entry.index(), Bookmark.sourceOf(session ^ entry.time() ^ (entry.term() << 40)));
+    }
+
+    /**
+     * The bookmark of a set also names the entries that were passed in the other shards, which may be no commands. When
+     * such an entry has been dropped, only the generation tells whether the log before it is the one that was read.
+     */
+    private Bookmark withGeneration(Bookmark bookmark) {
+        long generation = Bookmark.sourceOf(applied.orElseThrow().generation() + 1);
+        return new Bookmark(bookmark.position(), (generation & ~OF_ENTRY) | (bookmark.source() & OF_ENTRY));
     }
 
     private static Bookmark bare(long index) {

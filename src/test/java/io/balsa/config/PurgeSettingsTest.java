@@ -53,10 +53,9 @@ final class PurgeSettingsTest {
 
     private Settings.Purging read(String settings) {
         String node = "raft { cluster-id = c, node-id = a, peers.a = \"127.0.0.1:7051\"\n" + settings + " }";
-        return NodeConfig.of(ConfigFactory.parseString(node)
-                        .withValue("raft.data-dir", ConfigValueFactory.fromAnyRef(folder.toString())))
-                .settings()
-                .replica()
-                .purging();
+        NodeConfig config = NodeConfig.of(ConfigFactory.parseString(node)
+                .withValue("raft.data-dir", ConfigValueFactory.fromAnyRef(folder.toString())));
+        config.requireKeys();
+        return config.settings().replica().purging();
     }
 }

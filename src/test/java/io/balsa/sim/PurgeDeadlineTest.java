@@ -166,6 +166,25 @@ final class PurgeDeadlineTest extends PurgingNodes {
     }
 
     @Test
+    void aShorterLimitSparesTheEntriesThatTheLongerOneHasNotCutOff() {
+        start(Duration.ofDays(1), false);
+        put(MAIN, KEY, VALUE);
+        deleteKey(MAIN);
+        run(DEADLINE);
+        put(MAIN, "live", LIVE);
+        cluster.nodes()
+                .forEach(node ->
+                        node.purgeWithin(DEADLINE, KEEPING_THE_LOG, false).kill());
+
+        bootAll();
+        run(DEADLINE.dividedBy(3));
+        assertThat(firstIndexes(MAIN)).containsOnly(1L);
+
+        run(DEADLINE.dividedBy(3));
+        assertThat(filesWith("private-")).isEmpty();
+    }
+
+    @Test
     void aNodeKnowsTheLastCommandThatItHasDroppedEvenAfterARestart() {
         start(DEADLINE, false);
         put(MAIN, KEY, VALUE);

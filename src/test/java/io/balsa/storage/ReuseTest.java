@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,7 +66,7 @@ final class ReuseTest {
         storage.log().purge().beginCut();
         storage.log().purge().beginSegment();
         storage.log().purge().endCut();
-        storage.save(new PurgeMark(0, 0, List.of(new PurgeMark.Cut(400, 1, 1))));
+        storage.save(new PurgeMark(0, 0, OptionalLong.empty(), List.of(new PurgeMark.Cut(400, 1, 1))));
         compact(200);
         assertThat(TestFolder.logFiles(disk)).noneMatch(name -> name.endsWith(".old"));
 

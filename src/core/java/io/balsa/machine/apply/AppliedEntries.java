@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * What this server has learnt by applying entries, and the log alone does not show: which commands were applied, and
@@ -29,6 +30,7 @@ import java.util.TreeMap;
  */
 final class AppliedEntries {
     private final HostedMachines machines;
+    private final Supplier<long[]> segments;
     private final IgnoredCommands ignored;
     private final Map<String, CommandRuns> commands = new TreeMap<>();
     private final List<Addressee> addressees = new ArrayList<>();
@@ -44,10 +46,11 @@ final class AppliedEntries {
 
     AppliedEntries(HostedMachines machines, AppliedIndex applied) {
         this.machines = machines;
+        this.segments = applied::segmentBounds;
         this.ignored = new IgnoredCommands(machines);
         for (String name : machines.names()) {
             String first = machines.aliasesOf(name).getFirst();
-            commands.put(name, first.equals(name) ? new CommandRuns(applied::segmentBounds) : commands.get(first));
+            commands.put(name, first.equals(name) ? new CommandRuns(segments) : commands.get(first));
             if (!name.isEmpty()) {
                 addressees.add(addressee(name, MachineAddress.put(name, new byte[0])));
             }
@@ -130,12 +133,15 @@ final class AppliedEntries {
      */
     void restored(long index, Optional<ByteBuffer> saved) {
         Set<CommandRuns> unknown = new HashSet<>(commands.values());
-        unknown.forEach(CommandRuns::clear);
         ignored.restored(index);
         lastDeletion = index;
         lastDeletionInState = index;
         saved.ifPresent(bytes -> read(new ByteReader<>(bytes, IllegalStateException::new), index, unknown));
-        unknown.forEach(runs -> runs.add(1, index));
+        for (CommandRuns runs : unknown) {
+            CommandRuns all = new CommandRuns(segments);
+            all.add(1, index);
+            runs.replaceBy(all);
+        }
     }
 
     private void read(ByteReader<IllegalStateException> in, long index, Set<CommandRuns> unknown) {
@@ -144,8 +150,11 @@ final class AppliedEntries {
         ignored.read(in, index);
         for (int left = in.count(); left > 0; left--) {
             CommandRuns runs = commands.get(in.text());
-            boolean isWanted = unknown.remove(runs); // a machine with two names is there twice
-            (isWanted ? runs : new CommandRuns(() -> new long[0])).read(in, index);
+            CommandRuns saved = new CommandRuns(segments);
+            saved.read(in, index);
+            if (unknown.remove(runs)) { // a machine with two names is there twice
+                runs.replaceBy(saved);
+            }
         }
     }
 }

@@ -21,7 +21,7 @@ public final class AppliedIndex {
     private volatile long lastChange;
     private volatile long lastDeletion;
     private volatile Map<String, CommandRuns> commands = Map.of();
-    private volatile Supplier<long[]> segmentBounds = () -> new long[] {Long.MAX_VALUE};
+    private volatile Supplier<long[]> segmentBounds = () -> new long[0];
     private volatile long generation;
     private volatile long date;
     private volatile long nextExpiry = SessionMachine.NEVER;

@@ -91,7 +91,9 @@ public final class CommandRuns {
         }
     }
 
-    public synchronized void clear() {
-        size = 0;
+    /** Takes the runs of an object that nothing else uses, in one step, so that no thread sees a part of them. */
+    public synchronized void replaceBy(CommandRuns other) {
+        runs = other.runs;
+        size = other.size;
     }
 }

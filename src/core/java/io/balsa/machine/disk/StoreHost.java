@@ -10,6 +10,7 @@ import io.balsa.machine.context.ApplierParts;
 import io.balsa.machine.context.DiskParts;
 import io.balsa.machine.context.Task;
 import io.balsa.machine.quota.StoreUsage;
+import io.balsa.machine.snapshot.UncheckedSnapshots;
 import io.balsa.model.EngineReserve;
 import io.balsa.model.FormatLevel.Rules;
 import io.balsa.model.ShardSet;
@@ -128,7 +129,8 @@ public final class StoreHost {
      */
     private void onSnapshotDamaged(CorruptionException damage) {
         if (isUsable()) {
-            snapshotUrgent = true;
+            snapshotUrgent |=
+                    !damage.isOfLog() || UncheckedSnapshots.firstIn(machines).isEmpty();
             parts.raft().tell(new Local.SnapshotDamaged(damage.getMessage(), damage.isOfLog()));
         }
     }

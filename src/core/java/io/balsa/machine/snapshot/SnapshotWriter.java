@@ -42,7 +42,12 @@ public final class SnapshotWriter {
      * Writes a state as a draft. Answered to the raft actor by {@link Local.SnapshotWritten} or {@link
      * Local.SnapshotFailed}.
      */
-    public record Write(Snapshot snapshot, SnapshotPart sessions, SnapshotPart machine, Optional<Checkpoint> checkpoint, CoveredEntries.Facts covered)
+    public record Write(
+            Snapshot snapshot,
+            SnapshotPart sessions,
+            SnapshotPart machine,
+            Optional<Checkpoint> checkpoint,
+            CoveredEntries.Facts covered)
             implements Command {}
 
     /** Adds the files of the checkpoint to a draft that the applier has begun. Answered like a {@link Write}. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Finds the state machines whose snapshots nothing checks. A start prefers a snapshot to the log, so an incomplete one
- * destroys the state. Only the size of the log, or an operator who asks for it, may cause such a snapshot.
+ * destroys the state. Only the size of the log, an operator, or a member that needs a refill may cause such a snapshot.
  *
  * <p>Balsa's own state machines and state on disk count as checked, and so does a typed state that is read back.
  */

@@ -36,7 +36,8 @@ final class AlarmLog {
         ended.forEach(name -> node.logger().info("{} ends the alarm {}", node.id(), name));
     }
 
+    /** The alarm of a purge does not count: it may stand for good, and a purge has its own times. */
     boolean isAnyRaised() {
-        return !loggedAlarms.isEmpty();
+        return loggedAlarms.stream().anyMatch(name -> !name.equals(Alarm.PURGE_OVERDUE));
     }
 }

@@ -386,11 +386,11 @@ public final class LocalReplica implements Replica {
             store.countDamage();
             alarmLog.update(alarms());
         } else if (finding instanceof Local.StoreFull room) {
-            store.onRoom(room);
+            store.onRoom(room, purge.mayReplaceLog());
         } else if (finding instanceof Local.StateUnreadable found) {
             store.onUnreadable(found);
         } else if (finding instanceof Local.SnapshotDamaged found) {
-            store.onSnapshotDamaged(found);
+            store.onSnapshotDamaged(found, purge.mayReplaceLog());
         } else if (finding instanceof Local.PurgeStep step) {
             purge.onStep(step);
         }

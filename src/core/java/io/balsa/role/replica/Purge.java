@@ -163,6 +163,11 @@ final class Purge {
         return index > last ? Optional.of(last + 1) : Optional.empty();
     }
 
+    /** Returns whether a snapshot that no operator has asked for may replace the log. */
+    boolean mayReplaceLog() {
+        return alarm.uncheckedMachine().isEmpty();
+    }
+
     Optional<Alarm> alarm() {
         boolean keepsFailing = failures >= ALARMING_FAILURES && (isRequested() || schedule.untilDue() == 0);
         return alarm.of(schedule, keepsFailing ? Optional.of(lastFailure) : schedule.cutObstacle());

@@ -63,7 +63,13 @@ final class PurgeSchedule {
     private long savedAt;
 
     private boolean isCutting;
-    private boolean isCutOfStart;
+
+    /** See {@link PurgeMark#cutWithin}. */
+    private long savedCutWithin;
+
+    /** For a cut that has become due while the server was down: no entry before it is younger than this. */
+    private OptionalLong writtenBy = OptionalLong.empty();
+
     private Optional<String> cutObstacle = Optional.empty();
     private long cutEndedAt;
 
@@ -75,9 +81,18 @@ final class PurgeSchedule {
         this.limit = node.settings().replica().purging().within();
         this.startedAt = node.clock().now();
         load(node.workers().storage().purgeMark());
-        if (isOn() && deletedAt.isPresent() && untilCut() == 0) {
-            cut(true);
+        if (isOn() && deletedAt.isPresent() && untilCut() == 0 && cuts.size() < MOST_CUTS) {
+            cutBeforeNewEntries();
         }
+    }
+
+    /** If the server had still run when it had to cut its log, it would have done so. No entry is younger than that. */
+    private void cutBeforeNewEntries() {
+        long latest =
+                deletedAt.orElseThrow() + Duration.ofMillis(savedCutWithin).toNanos();
+        writtenBy = savedCutWithin > 0 && latest - startedAt < 0 ? OptionalLong.of(latest) : OptionalLong.empty();
+        isCutting = true;
+        node.workers().journal().tell(new Journal.CutNow(CUT));
     }
 
     private void load(PurgeMark mark) {
@@ -86,6 +101,7 @@ final class PurgeSchedule {
                 - Duration.ofMillis(Math.clamp(wall - millis, 0, limit.toMillis()))
                         .toNanos();
         purged = mark.index();
+        savedCutWithin = mark.cutWithin().orElse(cutWithin());
         mark.cuts().forEach(cut -> cuts.add(withTimes(cut, monotonic)));
         if (mark.deletedAt() != 0) {
             deletedAt = OptionalLong.of(monotonic.applyAsLong(mark.deletedAt()));
@@ -95,6 +111,10 @@ final class PurgeSchedule {
 
     private static Cut withTimes(Cut cut, LongUnaryOperator convert) {
         return new Cut(cut.index(), convert.applyAsLong(cut.writtenAt()), convert.applyAsLong(cut.deletedAt()));
+    }
+
+    private long cutWithin() {
+        return isOn() && cutObstacle.isEmpty() ? share(LATEST_CUT).toMillis() : 0;
     }
 
     private boolean isOn() {
@@ -117,19 +137,24 @@ final class PurgeSchedule {
     }
 
     void tick() {
-        if (!isOn()) {
+        if (limit.isZero()) {
             forgetTimes();
             return;
         }
         dropLostCuts();
-        if (deletedAt.isEmpty() && hasUncutDeletion()) {
+        if (deletedAt.isEmpty() && hasUncutDeletion() && isOn()) {
             deletedAt = OptionalLong.of(node.clock().now());
             save();
-        } else if (deletedAt.isPresent() && untilCut() == 0) {
-            cut(false);
-        } else if (savedAt > node.clock().wallMillis() + limit.toMillis()) {
-            save(); // the wall clock was set back
+        } else if (deletedAt.isPresent() && untilCut() == 0 && isOn()) {
+            cut();
+        } else if (isMarkOutdated()) {
+            save();
         }
+    }
+
+    private boolean isMarkOutdated() {
+        boolean isClockSetBack = savedAt > node.clock().wallMillis() + limit.toMillis();
+        return isClockSetBack || (deletedAt.isPresent() && savedCutWithin != cutWithin());
     }
 
     /** A deadline that is turned on later must not find old times, because it would spare no entry. */
@@ -155,17 +180,13 @@ final class PurgeSchedule {
         return cut.index() <= bounds[0] || Arrays.binarySearch(bounds, 0, bounds.length - 1, cut.index()) >= 0;
     }
 
-    /** @param atStart whether the cut has become due while the server was down, and must precede all new entries */
-    private void cut(boolean atStart) {
+    private void cut() {
         if (cuts.size() >= MOST_CUTS) {
             deletedAt = OptionalLong.of(node.clock().now());
             save();
         } else {
             isCutting = true;
-            isCutOfStart = atStart;
-            node.workers()
-                    .journal()
-                    .tell(atStart ? new Journal.CutNow(CUT) : new Journal.BeginSegment(Optional.of(CUT)));
+            node.workers().journal().tell(new Journal.BeginSegment(Optional.of(CUT)));
         }
     }
 
@@ -176,14 +197,12 @@ final class PurgeSchedule {
         cutObstacle = answer.obstacle();
         cutEndedAt = now;
         if (cutObstacle.isEmpty() && deletedAt.isPresent()) {
-            long first = deletedAt.getAsLong();
-            // A server that had run at that time would have cut the log then, so no entry is younger.
-            long latest = first + share(LATEST_CUT).toNanos();
             dropLostCuts();
-            cuts.add(new Cut(answer.index(), isCutOfStart && latest - now < 0 ? latest : now, deletedAt.getAsLong()));
+            cuts.add(new Cut(answer.index(), writtenBy.orElse(now), deletedAt.getAsLong()));
             deletedAt = hasUncutDeletion() ? OptionalLong.of(now) : OptionalLong.empty();
             save();
         }
+        writtenBy = OptionalLong.empty();
     }
 
     /** Returns why the cut that is due has failed, if it has. */
@@ -298,10 +317,12 @@ final class PurgeSchedule {
 
     private void save() {
         savedAt = node.clock().wallMillis();
+        savedCutWithin = cutWithin();
         LongUnaryOperator wall = time -> Math.max(1, savedAt - node.clock().millisSince(time));
         PurgeMark mark = new PurgeMark(
                 purged,
                 deletedAt.stream().map(wall).findAny().orElse(0),
+                OptionalLong.of(savedCutWithin),
                 cuts.stream().map(cut -> withTimes(cut, wall)).toList());
         node.workers().journal().tell(new Journal.SaveMark(node.workers().storage(), mark));
     }

@@ -54,12 +54,16 @@ final class StoreHealth {
     /**
      * Notes whether the disk has too little room for the state. If so, takes a snapshot, because that frees the log and
      * the files that only the previous snapshot still needs.
+     *
+     * @param isChecked whether a snapshot may replace the log unasked
      */
-    void onRoom(Local.StoreFull room) {
+    void onRoom(Local.StoreFull room, boolean isChecked) {
         full = room.full();
         node.setStateFull(full);
         if (full) {
             node.logCompaction().compact();
+        }
+        if (full && isChecked) {
             node.workers().applier().tell(new Applier.TakeSnapshot());
         }
     }
@@ -69,7 +73,13 @@ final class StoreHealth {
         unreadableAfter = node.logCompaction().last().index();
     }
 
-    void onSnapshotDamaged(Local.SnapshotDamaged found) {
+    /** @param isChecked whether a snapshot may replace the log unasked. If not, the damaged log is the safer copy */
+    void onSnapshotDamaged(Local.SnapshotDamaged found, boolean isChecked) {
+        if (found.isOfLog() && !isChecked) {
+            countDamage();
+            node.logger().error("{} has a damaged log; replace its data folder: {}", node.id(), found.problem());
+            return;
+        }
         if (damagedSnapshot() < 0) {
             countDamage();
             damagedSnapshot = node.logCompaction().last().index();

@@ -240,6 +240,7 @@ final class RunbooksIT {
 
     private void start(IntFunction<StateMachine> machines) throws Exception {
         settings.put("raft.cluster-id", "runbooks");
+        settings.put("raft.snapshot.restores-whole-state", true);
         nodes = new Nodes(folder, IDS.size(), settings);
         IDS.forEach(id -> start(id, machines.apply(id)));
         nodes.awaitReady(1, 2, 3);

@@ -99,7 +99,7 @@ final class LiveBackupIT {
 
     @Test
     void aStateMachineWithoutSnapshotsIsSavedOnlyWithDeletedDataAndItsNodeGoesOn() throws Exception {
-        nodes = new Nodes(folder, 1, Map.of());
+        nodes = new Nodes(folder, 1, Map.of("raft.snapshot.restores-whole-state", true));
         nodes.start(1, Map.of(), NamedMachines.of(new KeyValueMachine()).with("plain", new WithoutSnapshots()));
         nodes.awaitReady(1);
         nodes.awaitNewestFormats();

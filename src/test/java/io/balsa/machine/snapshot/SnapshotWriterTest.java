@@ -45,7 +45,8 @@ final class SnapshotWriterTest {
                         machine.write(new byte[MIB]);
                     }
                 },
-                Optional.empty(), new CoveredEntries.Facts(EntryId.NONE, new byte[0])));
+                Optional.empty(),
+                new CoveredEntries.Facts(EntryId.NONE, new byte[0])));
 
         raft.expectMessageClass(Local.SnapshotWritten.class);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
