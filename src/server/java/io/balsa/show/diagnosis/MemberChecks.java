@@ -63,7 +63,7 @@ final class MemberChecks {
                 Kind.NODE_DOWN,
                 id,
                 "it does not answer at " + address,
-                "start it with bin/node.sh; if its process runs, check its log, and whether it is stopped or cut off");
+                "start it with bin/node.sh; if it runs, check its log and disk, and whether it is stopped or cut off");
     }
 
     private void checkLeader() {
