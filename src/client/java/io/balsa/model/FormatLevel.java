@@ -19,7 +19,7 @@ public final class FormatLevel {
     public static final int FLOOR = 7;
 
     /** The newest level that this version can read. A log moves to it when every member agrees. */
-    public static final int NEWEST = 8;
+    public static final int NEWEST = 9;
 
     /** The number of the oldest release that may share a cluster with this version, or be its client. */
     public static final String OLDEST_RELEASE = "1.3.0";
@@ -126,9 +126,9 @@ public final class FormatLevel {
             return level >= 8;
         }
 
-        /** Whether Balsa's own state machines, such as the journal, may run their newest versions. */
-        public boolean hasNewestMachines() {
-            return level >= 8;
+        /** The newest version that Balsa's own state machine, the journal, may run. */
+        public int newestOwnVersion() {
+            return level >= 9 ? 3 : level == 8 ? 2 : 1;
         }
 
         public boolean isBelowFloor() {

@@ -10,6 +10,7 @@ import io.balsa.pekko.Balsa;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.ShowSnapshots;
 import io.balsa.persistence.machine.JournalMachine;
+import io.balsa.typed.Command;
 import io.balsa.typed.TypedClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class JournalRollbackTest {
     private ActorSystem<Void> system;
+
+    /** Its refusal names the version that runs. */
+    record Unknown(long number) implements Command<Void> {}
 
     @AfterEach
     void stop() {
@@ -66,7 +70,7 @@ final class JournalRollbackTest {
         assertThatThrownBy(() -> join(journal().submit(new Erase("ann")))).hasMessageContaining("runs version 1");
         PekkoApplications.stop(system);
 
-        system = Applications.start(folder, "");
+        system = Applications.start(folder, "raft.format-level = 8");
         Waiting.await(
                 "version 2",
                 () -> join(journal()
@@ -78,5 +82,6 @@ final class JournalRollbackTest {
         var afterTheFirst = Applications.queries(system).currentEventsByTag("red", Offset.sequence(1));
         assertThat(Applications.all(afterTheFirst.map(EventEnvelope::event), system))
                 .containsExactly("three");
+        assertThatThrownBy(() -> join(journal().submit(new Unknown(1)))).hasMessageContaining("runs version 2");
     }
 }

@@ -2,14 +2,23 @@ package io.balsa.persistence;
 
 import static io.balsa.it.fixture.Waiting.join;
 import static io.balsa.persistence.Applications.all;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.it.fixture.PekkoApplications;
 import io.balsa.it.fixture.Waiting;
+import io.balsa.pekko.Balsa;
+import io.balsa.persistence.machine.Inspection.Erase;
+import io.balsa.persistence.machine.JournalMachine;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,6 +47,7 @@ import scala.reflect.ClassTag;
 final class StatePluginTest {
     private static ActorSystem<Void> system;
     private static JavaStateStore store;
+    private static Path dataFolder;
 
     /** Appends each text to its state and reports that, and deletes the state for an empty text. */
     private static final class Note extends DurableStateBehavior<String, String> {
@@ -68,6 +78,7 @@ final class StatePluginTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
+        dataFolder = folder;
         system = Applications.start(folder, "");
         store = DurableStateStoreRegistry.get(system).getDurableStateStoreFor(JavaStateStore.class, "");
     }
@@ -147,5 +158,32 @@ final class StatePluginTest {
         var next = store.changes("items", changes.get(1).offset()).runWith(Sink.head(), system);
         join(store.deleteObject("Item|2", 2));
         assertThat(text(join(next))).isEqualTo("Item|2 2 deleted");
+    }
+
+    @Test
+    void anErasureReachesALiveQueryByTagAndAPurgeThenRemovesTheTag() throws IOException {
+        String tag = "ann.q7x2zk@example.org";
+        join(store.upsertObject("Person|1", 1, "Ann", tag));
+        join(Balsa.get(system).raft().admin().purge(Duration.ofMinutes(1)));
+        assertThat(filesWith(tag)).isNotEmpty();
+        var changes = store.changes(tag, Offset.noOffset());
+        Offset seen = join(changes.runWith(Sink.head(), system)).offset();
+        var next = store.changes(tag, seen).runWith(Sink.head(), system);
+
+        join(JournalMachine.client(Balsa.get(system)).submit(new Erase("Person|1")));
+
+        assertThat(text(join(next))).isEqualTo("Person|1 2 deleted");
+        join(Balsa.get(system).raft().admin().purge(Duration.ofMinutes(1)));
+        assertThat(filesWith(tag)).isEmpty();
+    }
+
+    private static List<Path> filesWith(String text) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(dataFolder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                found.addAll(Files.readString(file, ISO_8859_1).contains(text) ? List.of(file) : List.of());
+            }
+        }
+        return found;
     }
 }

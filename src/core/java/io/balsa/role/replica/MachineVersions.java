@@ -96,10 +96,18 @@ final class MachineVersions {
     /** Returns the first configuration of a new cluster. A silent founder may need its oldest versions. */
     Configuration first(Configuration members) {
         Decisions oldest = supported.atOldest(Decisions.NONE);
-        return members.with(
-                members.rules().hasNewestMachines()
-                        ? withOwnMachinesOf(supported.sharedWith(List.of(), oldest), oldest)
-                        : oldest);
+        Decisions newest = withOwnMachinesOf(supported.sharedWith(List.of(), oldest), oldest);
+        return members.with(withinLevel(newest, oldest, members));
+    }
+
+    /** Keeps Balsa's own machines at versions that a release of the log's format level can run. */
+    private Decisions withinLevel(Decisions wanted, Decisions now, Configuration log) {
+        Decisions next = wanted;
+        for (String machine : byLevel) {
+            int allowed = Math.min(wanted.version(machine), log.rules().newestOwnVersion());
+            next = next.playing(machine, Math.max(now.version(machine), allowed));
+        }
+        return next;
     }
 
     /** Returns the decisions with the versions that Balsa's own machines have in others. */
@@ -132,7 +140,7 @@ final class MachineVersions {
                         members.stream().map(Hello.Replica::versions)))
                 .map(versions -> supported.sharedWith(
                         versions.map(SupportedVersions::new).toList(), now.decisions()))
-                .map(next -> now.rules().hasNewestMachines() ? next : withOwnMachinesOf(now.decisions(), next))
+                .map(next -> withinLevel(next, now.decisions(), now))
                 .filter(next -> !next.equals(now.decisions()) && keepsRoutingKeys(now.decisions(), placement))
                 .map(now::with);
     }

@@ -90,6 +90,18 @@ final class EntityLog {
         return new Written(true, highest);
     }
 
+    /** Replaces the tags of a deleted state with their digests. It keeps its revision and its offset. */
+    void eraseTags(Store store, String persistenceId) {
+        long highest = head(store, persistenceId).highest();
+        for (Stored old :
+                layout.ofEntity(store, persistenceId, highest - 1, highest).toList()) {
+            List<String> digests =
+                    old.entry().tags().stream().map(ErasedTags::digestOf).toList();
+            layout.remove(store, List.of(old));
+            layout.add(store, List.of(new Stored(old.offset(), old.entry().with(highest, digests))));
+        }
+    }
+
     /** Returns whether an entry of another journal can be stored, with its offset if that is kept. */
     boolean takes(StoreView view, Stored original, boolean keepsOffset) {
         return layout.accepts(original.entry())
@@ -207,7 +219,7 @@ final class EntityLog {
             return new Entries(List.of(), read.after(), beforeForeign.get());
         }
         FirstRows<Candidate> page = FirstRows.of(
-                candidates(layout.indexed(view, read).iterator(), read),
+                candidates(ErasedTags.indexed(layout, view, read).iterator(), read),
                 row -> row.stored().map(stored -> stored.entry().size()).orElse(0));
         List<Stored> items =
                 page.rows().stream().flatMap(row -> row.stored().stream()).toList();
@@ -236,7 +248,7 @@ final class EntityLog {
 
     /** Ignores the slices, so that it reads a row or two. The answer may then be an empty page that reaches further. */
     boolean hasNews(StoreView view, ReadIndex read) {
-        return layout.indexed(view, read).findFirst().isPresent();
+        return ErasedTags.indexed(layout, view, read).findFirst().isPresent();
     }
 
     Ids read(StoreView view, ReadIds read) {

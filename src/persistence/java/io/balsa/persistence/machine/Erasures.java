@@ -55,6 +55,9 @@ final class Erasures {
 
     Effect<Object, Erased> erase(Store store, Erase erase, Origin origin) {
         boolean hasState = eraseState(store, erase.id());
+        if (hasState && store.version() >= ErasedTags.FIRST_VERSION) {
+            states.eraseTags(store, erase.id());
+        }
         Head head = events.head(store, erase.id());
         Optional<Long> snapshot = snapshots.highest(store, erase.id());
         boolean hasHistory = head.highest() > 0 || snapshot.isPresent();

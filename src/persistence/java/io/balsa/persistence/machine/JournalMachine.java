@@ -28,6 +28,7 @@ import io.balsa.typed.TypedClient;
 import io.balsa.typed.TypedDiskMachine;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The state machine that stores the events, snapshots and durable states of Pekko Persistence. Every node must run it
@@ -56,11 +57,20 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
     private final Erasures erasures = new Erasures(this::table, events, states, snapshots);
     private final Histories histories = new Histories(events, states, imports::isOpen);
 
+    /** Version 3 has the handlers and tables of version 2. Only its {@link Erasures} differ. */
+    private final UnaryOperator<DiskHandlers> version;
+
     /** The index of the last command that has only added events or a snapshot. No command depends on it. */
     private long lastAddition;
 
     /** Creates the state machine with nothing applied to it. */
-    public JournalMachine() {}
+    public JournalMachine() {
+        this.version = third -> third.after(new JournalMachine(new FirstJournal()), (_, _) -> {});
+    }
+
+    private JournalMachine(FirstJournal first) {
+        this.version = second -> second.after(first, (_, store) -> offsets.endVersion1(store));
+    }
 
     /** Returns a client for the requests of {@link Inspection}. */
     public static TypedClient client(ConnectionSource cluster) {
@@ -74,8 +84,7 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
 
     @Override
     protected DiskHandlers handlers() {
-        return imports.addedTo(snapshots.addedTo(histories.addedTo(newHandlers())))
-                .after(new FirstJournal(), (_, store) -> offsets.endVersion1(store))
+        return version.apply(imports.addedTo(snapshots.addedTo(histories.addedTo(newHandlers()))))
                 .onCommand(AppendAll.class, this::append)
                 .onQuery(
                         ReadEvents.class,

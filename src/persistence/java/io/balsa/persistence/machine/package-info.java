@@ -8,7 +8,8 @@
  * command.
  *
  * <p>Version 1, {@link io.balsa.persistence.machine.FirstJournal}, stores events under their offsets. Version 2 stores
- * new events under their ids, and reads the older ones where they are. So the upgrade rewrites nothing.
+ * new events under their ids, and reads the older ones where they are. So the upgrade rewrites nothing. Version 3
+ * changes only what an erasure leaves of tags.
  *
  * <p>No handler takes long, because commands share their thread with the renewals of locks: queries answer with pages,
  * and deletions proceed in steps.

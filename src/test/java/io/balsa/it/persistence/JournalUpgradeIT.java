@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three processes of the last release, with version 1 of the journal, are replaced one by one while entities write and
  * a live query reads. Three leaders are killed: one among nodes of both releases, one as it raises the format level,
- * and one in version 2. A majority is always up, so neither a write nor the query may fail.
+ * and one in version 3. A majority is always up, so neither a write nor the query may fail.
  */
 @Tag("slow-4")
 final class JournalUpgradeIT {
@@ -123,7 +123,7 @@ final class JournalUpgradeIT {
         restart(killTheLeaderAsItRaisesTheLevel());
 
         nodes.awaitNewestFormats();
-        nodes.await("all nodes run version 2", () -> nodes.ids().stream().allMatch(this::runsVersion2));
+        nodes.await("all nodes run version 3", () -> nodes.ids().stream().allMatch(this::runsVersion3));
         awaitWrites();
         String lastLeader = nodes.awaitLeader();
         nodes.kill(lastLeader);
@@ -167,10 +167,10 @@ final class JournalUpgradeIT {
         }
     }
 
-    private boolean runsVersion2(String id) {
+    private boolean runsVersion3(String id) {
         return nodes.status(id).stream()
                 .flatMap(status -> status.versions().stream())
-                .anyMatch(version -> version.machine().equals(JournalMachine.NAME) && version.played() == 2);
+                .anyMatch(version -> version.machine().equals(JournalMachine.NAME) && version.played() == 3);
     }
 
     private void awaitWrites() throws Exception {
@@ -214,7 +214,7 @@ final class JournalUpgradeIT {
     }
 
     private void checkReplicas() throws Exception {
-        nodes.await("all nodes still run version 2", () -> nodes.ids().stream().allMatch(this::runsVersion2));
+        nodes.await("all nodes still run version 3", () -> nodes.ids().stream().allMatch(this::runsVersion3));
         Shell.Result verified = nodes.verb("verify");
         assertThat(verified.code()).as(verified.err()).isZero();
         assertThat(verified.text()).contains("3 of 3 replicas").containsPattern("journal +same");

@@ -6,10 +6,14 @@ import static io.balsa.persistence.machine.JournalMachineTest.red;
 import static io.balsa.persistence.machine.JournalMachineTest.save;
 import static io.balsa.persistence.machine.SnapshotRequests.NEW_UPLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.balsa.persistence.machine.HistoryRequests.Index;
 import io.balsa.persistence.machine.HistoryRequests.PutState;
 import io.balsa.persistence.machine.HistoryRequests.ReadEntity;
 import io.balsa.persistence.machine.HistoryRequests.ReadEvents;
+import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
+import io.balsa.persistence.machine.HistoryRequests.Stored;
 import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Kind;
 import io.balsa.persistence.machine.Inspection.ListIds;
@@ -26,7 +30,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ErasuresTest {
-    private final MachineTestKit<JournalMachine> kit = MachineTestKit.of(JournalMachine::new);
+    private static final String DIGEST_OF_RED = "erased:b1f51a511f1da0cd348b8f8598db32e6";
+
+    private MachineTestKit<JournalMachine> kit = MachineTestKit.of(JournalMachine::new);
 
     private Result erase(String id) {
         return kit.runCommand(new Erase(id)).result();
@@ -82,6 +88,54 @@ final class ErasuresTest {
         assertThat(erase("ann")).isEqualTo(Result.ERASED);
 
         assertThat(recovery().snapshot()).isEmpty();
+    }
+
+    private List<Entry> statesTaggedRed() {
+        return kit.runQuery(new ReadIndex(Kind.STATES, Index.TAG, "red", 0, 1023, 0, Long.MAX_VALUE)).items().stream()
+                .map(Stored::entry)
+                .toList();
+    }
+
+    @Test
+    void anErasedStateLosesItsTagAndAQueryByThatTagStillReportsTheDeletion() {
+        List.of("ann", "bob", "cay").forEach(id -> kit.runCommand(new PutState(entry(id, 1, 1))));
+        kit.runCommand(new PutState(Entry.deletion("bob", 2, 7)));
+        kit.runCommand(new PutState(entry("dan", 1, 1)));
+
+        List.of("ann", "bob", "ann").forEach(this::erase);
+        kit.runCommand(new PutState(entry("eve", 1, 1)));
+
+        assertThat(statesTaggedRed())
+                .extracting(Entry::persistenceId, Entry::sequenceNr, Entry::tags)
+                .containsExactly(
+                        tuple("cay", 1L, List.of("red")),
+                        tuple("bob", 2L, List.of(DIGEST_OF_RED)),
+                        tuple("dan", 1L, List.of("red")),
+                        tuple("ann", 2L, List.of(DIGEST_OF_RED)),
+                        tuple("eve", 1L, List.of("red")));
+    }
+
+    @Test
+    void aStateThatIsWrittenAfterItsErasureIsReportedOnce() {
+        kit.runCommand(new PutState(entry("ann", 1, 1)));
+        erase("ann");
+
+        kit.runCommand(new PutState(entry("ann", 3, 1)));
+
+        assertThat(statesTaggedRed()).extracting(Entry::sequenceNr).containsExactly(3L);
+    }
+
+    @Test
+    void version2KeepsTheTagUntilTheErasureIsRepeatedInVersion3() {
+        kit = MachineTestKit.of(JournalMachine::new, 2);
+        kit.runCommand(new PutState(entry("ann", 1, 1)));
+
+        erase("ann");
+
+        assertThat(statesTaggedRed()).extracting(Entry::tags).containsExactly(List.of("red"));
+        kit.upgrade();
+        erase("ann");
+        assertThat(statesTaggedRed()).extracting(Entry::tags).containsExactly(List.of(DIGEST_OF_RED));
     }
 
     @Test
