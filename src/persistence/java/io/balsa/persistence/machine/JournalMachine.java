@@ -14,6 +14,7 @@ import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Erased;
 import io.balsa.persistence.machine.Inspection.Result;
 import io.balsa.persistence.machine.Inspection.ShowSnapshots;
+import io.balsa.persistence.machine.SnapshotRequests.AddPart;
 import io.balsa.persistence.machine.SnapshotRequests.FindSnapshot;
 import io.balsa.persistence.machine.SnapshotRequests.Found;
 import io.balsa.persistence.machine.SnapshotRequests.Recover;
@@ -93,6 +94,7 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
                 .onQuery(Recover.class, this::recover)
                 .onCommandWithEffect(Erase.class, this::erase)
                 .onTimer(Erasures.Remains.class, erasures::onTimer)
+                .onCommandWithEffect(AddPart.class, this::add)
                 .onCommandWithEffect(SaveSnapshot.class, this::save)
                 .onQuery(FindSnapshot.class, (view, find) -> erasures.find(view, find.criteria()))
                 .onQuery(ShowSnapshots.class, (view, show) -> Inspection.show(erasures, snapshots, view, show));
@@ -108,6 +110,11 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
     private List<Written> append(Store store, AppendAll all, Origin origin) {
         lastAddition = origin.index();
         return histories.append(store, all.generation(), all.writes());
+    }
+
+    private Effect<Object, Optional<Long>> add(Store store, AddPart part, Origin origin) {
+        lastAddition = origin.index();
+        return snapshots.add(store, part, origin);
     }
 
     private Effect<Object, Optional<Long>> save(Store store, SaveSnapshot save, Origin origin) {

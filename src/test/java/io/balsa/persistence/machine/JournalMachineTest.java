@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.machine.SessionMachine.Origin;
 import io.balsa.persistence.machine.Entry.Payload;
 import io.balsa.persistence.machine.HistoryRequests.Append;
 import io.balsa.persistence.machine.HistoryRequests.AppendAll;
@@ -18,6 +19,7 @@ import io.balsa.persistence.machine.HistoryRequests.ReadHighest;
 import io.balsa.persistence.machine.HistoryRequests.ReadIndex;
 import io.balsa.persistence.machine.HistoryRequests.Write;
 import io.balsa.persistence.machine.HistoryRequests.Written;
+import io.balsa.persistence.machine.Inspection.Erase;
 import io.balsa.persistence.machine.Inspection.Kind;
 import io.balsa.persistence.machine.Inspection.ListIds;
 import io.balsa.persistence.machine.Inspection.ShowEvents;
@@ -32,6 +34,7 @@ import io.balsa.persistence.machine.SnapshotRequests.Header;
 import io.balsa.persistence.machine.SnapshotRequests.Recover;
 import io.balsa.persistence.machine.SnapshotRequests.SaveSnapshot;
 import io.balsa.testkit.MachineTestKit;
+import io.balsa.typed.Command;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -49,6 +52,28 @@ final class JournalMachineTest {
     static Entry entry(String id, long number, int bytes) {
         Payload value = new Payload(20, "m", "x".repeat(bytes).getBytes(UTF_8));
         return new Entry(id, number, 7, "w", "", List.of("red"), Optional.of(value), Optional.empty());
+    }
+
+    @Test
+    void onlyNewEventsAndSnapshotsNeedNoPurge() {
+        JournalMachine machine = new JournalMachine();
+        machine.upgrade(2);
+        machine.upgrade(3);
+        AddPart part = new AddPart(SnapshotRequests.NEW_UPLOAD, new byte[1]);
+        SaveSnapshot snapshot = new SaveSnapshot(new Header("ann", 2, 2, 20, "", Optional.empty()), part);
+        List<Command<?>> commands = List.of(
+                new AppendAll(0, List.of(new Write(0, append("ann", 1, 2, 1).events()))),
+                part,
+                snapshot,
+                snapshot,
+                new DeleteEvents("ann", 1),
+                new Erase("ann"));
+
+        assertThat(LongStream.rangeClosed(1, commands.size()).filter(index -> {
+                    machine.applyInTest(commands.get((int) index - 1), new Origin(index, 0, 0));
+                    return machine.hasDeletedAt(index);
+                }))
+                .containsExactly(4L, 5L, 6L);
     }
 
     static Append append(String id, long first, long last, int bytes) {
