@@ -89,8 +89,9 @@ public final class LogPurge {
         }
     }
 
-    /** Keeps a cut of an earlier process in effect. */
-    void continueAfter(long cut) {
-        pool.reuseOnlyAfter(cut);
+    /** Keeps the cuts of an earlier process in effect, and returns its mark. */
+    PurgeMark continueFrom(PurgeMark mark) {
+        mark.cuts().forEach(cut -> pool.reuseOnlyAfter(cut.index()));
+        return mark;
     }
 }

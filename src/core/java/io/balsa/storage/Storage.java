@@ -81,8 +81,7 @@ public final class Storage implements AutoCloseable {
         snapshot = snapshotRecovery.find();
         damagedSnapshot = snapshotRecovery.warning();
         acceptedLoss = saved.lossIn(log.terms());
-        purgeMark = PurgeMark.read(disk, identity.storageId());
-        purgeMark.cuts().forEach(cut -> log.purge().continueAfter(cut.index()));
+        purgeMark = log.purge().continueFrom(PurgeMark.read(disk, identity.storageId()));
         historyStore.align(log.terms());
         disk.forceDir("");
     }

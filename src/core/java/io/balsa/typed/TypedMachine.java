@@ -292,11 +292,8 @@ public abstract class TypedMachine<S>
     @InternalApi
     @Override
     public final Supplier<Optional<String>> captureReadBack() {
-        if (runsEarlier()) {
-            return previous().captureReadBack();
-        }
         S frozen = state;
-        return () -> readBack.loss(definition.states(), frozen);
+        return runsEarlier() ? previous().captureReadBack() : () -> readBack.loss(definition.states(), frozen);
     }
 
     @InternalApi

@@ -99,7 +99,7 @@ public final class AppliedIndex {
         return lastChange;
     }
 
-    /** Returns the last applied entry that may have deleted or overwritten something. It is as new as the last change. */
+    /** Returns the last applied entry that may have deleted something. It is never older than {@link #get}. */
     public long lastDeletion() {
         return lastDeletion;
     }
