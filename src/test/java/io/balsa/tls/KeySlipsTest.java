@@ -104,6 +104,7 @@ final class KeySlipsTest {
                 arguments(TOKEN, TOKEN.substring(0, 20)),
                 arguments(TOKEN, TOKEN + NEW),
                 arguments(TOKEN, TOKEN + "read eve " + NEW),
+                arguments("3f2b8c1e-9a47-4d05-b6e3-71c0d8f4a92b", "3f2b8c1e-9a47-4d05-b6e3"),
                 arguments(PHRASE, upper(PHRASE)),
                 arguments(PHRASE, PHRASE + NEW),
                 arguments("sha256:" + OLD, "sha256:" + OLD.replace("d58e", "d85e")),

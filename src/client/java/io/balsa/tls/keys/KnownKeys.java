@@ -2,11 +2,10 @@ package io.balsa.tls.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.balsa.InternalApi;
+import io.balsa.model.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +29,8 @@ import java.util.regex.Pattern;
  */
 @InternalApi
 public final class KnownKeys {
-    /** Hexadecimal or Base64. Other tokens may share a prefix on purpose, so only their whole text is compared. */
-    private static final Pattern RANDOM = Pattern.compile("[A-Za-z0-9+/]{32,}=*");
+    /** Hexadecimal, Base64 or a UUID. Other tokens may share a prefix on purpose, so all their text is compared. */
+    private static final Pattern RANDOM = Pattern.compile("[A-Za-z0-9+/]{32,}=*|\\p{XDigit}{8}-[\\p{XDigit}-]{27}");
 
     private static final int COMPARED_CHARACTERS = 16;
 
@@ -115,7 +114,9 @@ public final class KnownKeys {
         List<Fingerprint> newest = known;
         if (!newest.equals(saved)) {
             Path draft = folder.resolve(kind.fileName() + ".new");
-            Files.write(draft, newest.stream().map(Fingerprint::line).toList(), CREATE, TRUNCATE_EXISTING, SYNC);
+            Files.deleteIfExists(draft);
+            Files.createFile(draft, OwnerOnly.file());
+            Files.write(draft, newest.stream().map(Fingerprint::line).toList(), SYNC);
             Files.move(draft, folder.resolve(kind.fileName()), ATOMIC_MOVE);
             saved = newest;
         }
@@ -147,7 +148,8 @@ public final class KnownKeys {
     private String slipIn(int line) {
         return "has in line " + line + " an altered copy of a " + kind.word() + " that is in use: it is joined to"
                 + " other text, cut off, mistyped, or in another case; restore it on a line of its own. If the line is"
-                + " right, delete " + kind.fileName() + " in the node's data folder, and restart";
+                + " right, take it out for one reload; or delete " + kind.fileName()
+                + " in the node's data folder, and restart";
     }
 
     private static String hash(String text) {
