@@ -12,16 +12,21 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The folders of shards beside that of the main group. A folder is renamed before its files are deleted. */
-record FileShardDisks(Settings node) implements ShardDisks {
+record FileShardDisks(Settings node, Function<FileDisk, GuardedDisk> guard) implements ShardDisks {
     private static final String KEPT = ".kept-";
     private static final String DELETING = ".deleting";
 
+    FileShardDisks(Settings node) {
+        this(node, GuardedDisk::new);
+    }
+
     @Override
     public Disk open(String group) {
-        return new GuardedDisk(new FileDisk(GroupSettings.folder(node, group)));
+        return guard.apply(new FileDisk(GroupSettings.folder(node, group)));
     }
 
     @Override

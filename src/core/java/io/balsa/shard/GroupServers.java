@@ -13,6 +13,7 @@ import io.balsa.role.Hosting;
 import io.balsa.role.RaftNode;
 import io.balsa.role.peer.Links;
 import io.balsa.startup.GroupDispatchers;
+import io.balsa.storage.GuardedDisk;
 import io.balsa.storage.RedoLog;
 import io.balsa.trace.Trace;
 import java.io.IOException;
@@ -34,8 +35,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public record GroupServers(Environment node, LocalShards shards, ShardDisks disks, UnaryOperator<String> dispatchers) {
     /** Returns the actor {@code /user/raft} of a real node, whose actor system needs {@link GroupDispatchers}. */
     public static Behavior<RaftMessage> production(Environment node, LocalShards shards) {
-        return new GroupServers(node, shards, new FileShardDisks(node.settings()), GroupDispatchers::section)
-                .behavior();
+        ShardDisks disks = node.disk() instanceof GuardedDisk main
+                ? new FileShardDisks(node.settings(), main::alsoGuard)
+                : new FileShardDisks(node.settings());
+        return new GroupServers(node, shards, disks, GroupDispatchers::section).behavior();
     }
 
     /** A node that declares no shards runs only the main group, which may still have to move those of others. */

@@ -42,12 +42,22 @@ public final class GuardedDisk implements Disk {
     private final Path folder;
     private final NavigableMap<String, KnownFile> known = new ConcurrentSkipListMap<>();
     private final AtomicReference<Optional<String>> loss = new AtomicReference<>(Optional.empty());
-    private final DiskCalls calls = new DiskCalls();
+    private final DiskCalls calls;
     private volatile long lastRoom;
 
     public GuardedDisk(FileDisk disk) {
+        this(disk, new DiskCalls());
+    }
+
+    private GuardedDisk(FileDisk disk, DiskCalls calls) {
+        this.calls = calls;
         this.disk = disk;
         this.folder = disk.path().orElseThrow();
+    }
+
+    /** Guards another folder of the same node. The {@link #longestWait} of each includes the calls of the other. */
+    public GuardedDisk alsoGuard(FileDisk other) {
+        return new GuardedDisk(other, calls);
     }
 
     /** Returns which file was missed first, if any. Does not use the disk. */
