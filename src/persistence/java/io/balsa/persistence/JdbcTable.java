@@ -87,9 +87,12 @@ final class JdbcTable {
                 "1", refusal -> NO_TABLE.contains(stateOf(refusal)) || refusal.getErrorCode() == NO_TABLE_OF_ORACLE);
     }
 
-    /** Returns whether the table and these columns exist, and this account may read them. */
+    /**
+     * Returns whether the table and these columns exist, and this account may read them. PostgreSQL forbids only what
+     * exists, so that is a failure. MariaDB's refusal does not tell a forbidden table from a missing one.
+     */
     boolean hasReadable(String... keys) {
-        return selects(columns(keys), refusal -> stateOf(refusal).matches("42...|90079|S000."));
+        return selects(columns(keys), refusal -> stateOf(refusal).matches("(?!42501)42...|90079|S000."));
     }
 
     private static String stateOf(SQLException refusal) {

@@ -29,6 +29,7 @@ import io.balsa.typed.TypedClient;
 import io.balsa.typed.TypedDiskMachine;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -61,15 +62,18 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
     /** Version 3 has the handlers and tables of version 2. Only its {@link Erasures} differ. */
     private final UnaryOperator<DiskHandlers> version;
 
-    /** The index of the last command that has only added events or a snapshot. No command depends on it. */
-    private long lastAddition;
+    /** The index of the last command that has only added events or a snapshot, in either version. It is not state. */
+    private final AtomicLong lastAddition;
 
     /** Creates the state machine with nothing applied to it. */
     public JournalMachine() {
-        this.version = third -> third.after(new JournalMachine(new FirstJournal()), (_, _) -> {});
+        AtomicLong shared = new AtomicLong();
+        this.lastAddition = shared;
+        this.version = third -> third.after(new JournalMachine(new FirstJournal(), shared), (_, _) -> {});
     }
 
-    private JournalMachine(FirstJournal first) {
+    private JournalMachine(FirstJournal first, AtomicLong lastAddition) {
+        this.lastAddition = lastAddition;
         this.version = second -> second.after(first, (_, store) -> offsets.endVersion1(store));
     }
 
@@ -103,23 +107,24 @@ public final class JournalMachine extends TypedDiskMachine implements VersionedB
     @InternalApi
     @Override
     public boolean hasDeletedAt(long index) {
-        return index != lastAddition;
+        return index != lastAddition.get();
     }
 
     /** This replaces only counters and rows of indexes, which have nothing that the new ones lack. */
     private List<Written> append(Store store, AppendAll all, Origin origin) {
-        lastAddition = origin.index();
+        lastAddition.set(origin.index());
         return histories.append(store, all.generation(), all.writes());
     }
 
     private Effect<Object, Optional<Long>> add(Store store, AddPart part, Origin origin) {
-        lastAddition = origin.index();
+        lastAddition.set(origin.index());
         return snapshots.add(store, part, origin);
     }
 
     private Effect<Object, Optional<Long>> save(Store store, SaveSnapshot save, Origin origin) {
-        lastAddition =
-                snapshots.has(store, save.header()) || erasures.hasErased(store, save.header()) ? 0 : origin.index();
+        if (!snapshots.has(store, save.header()) && !erasures.hasErased(store, save.header())) {
+            lastAddition.set(origin.index());
+        }
         return erasures.saveUnlessErased(store, save, origin);
     }
 

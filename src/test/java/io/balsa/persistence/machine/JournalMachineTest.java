@@ -40,8 +40,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class JournalMachineTest {
     private static final long END = Long.MAX_VALUE;
@@ -54,11 +57,11 @@ final class JournalMachineTest {
         return new Entry(id, number, 7, "w", "", List.of("red"), Optional.of(value), Optional.empty());
     }
 
-    @Test
-    void onlyNewEventsAndSnapshotsNeedNoPurge() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void onlyNewEventsAndSnapshotsNeedNoPurge(int version) {
         JournalMachine machine = new JournalMachine();
-        machine.upgrade(2);
-        machine.upgrade(3);
+        IntStream.rangeClosed(2, version).forEach(machine::upgrade);
         AddPart part = new AddPart(SnapshotRequests.NEW_UPLOAD, new byte[1]);
         SaveSnapshot snapshot = new SaveSnapshot(new Header("ann", 2, 2, 20, "", Optional.empty()), part);
         List<Command<?>> commands = List.of(
