@@ -250,7 +250,7 @@ public final class BufferedStore {
 
     /** Gives the next checkpoint a write, by which the engine replaces the list that names keys of its old tables. */
     public void endCompaction() {
-        write(Engine.UNUSED_KEY, null);
+        write(Engine.unusedKey(), null);
     }
 
     /** Writes that can be taken back. They all stay on the heap until it is closed, so too many of them fail. */

@@ -21,9 +21,6 @@ public interface Engine extends AutoCloseable {
     /** The value with which {@link #write} removes a key. It is recognized by its identity. */
     byte[] DELETED = new byte[0];
 
-    /** No {@link Space} has this key, which would be the length of a name without the name. It is only ever removed. */
-    byte[] UNUSED_KEY = {(byte) 0xFF};
-
     /** Earlier releases have put this after the name of a checkpoint's folder, until it was complete. */
     String UNFINISHED = ".tmp";
 
@@ -155,8 +152,13 @@ public interface Engine extends AutoCloseable {
      */
     void verify(String folder, List<String> names);
 
+    /** Returns a key that is only ever removed. No {@link Space} has it: it would be a name's length without a name. */
+    static byte[] unusedKey() {
+        return new byte[] {(byte) 0xFF};
+    }
+
     /**
-     * Returns the compaction of all writes so far. After it, a removal of the {@link #UNUSED_KEY} and a checkpoint, no
+     * Returns the compaction of all writes so far. After it, a removal of the {@link #unusedKey} and a checkpoint, no
      * file of the engine has a key or value that these writes have removed or replaced. Only the writing thread may
      * call this.
      */

@@ -81,7 +81,9 @@ final class KeySpans {
         List<Span> before = all();
         int next = 0;
         for (int right = 1; right < before.size(); right++) {
-            Span gap = new Span(before.get(right - 1).last(), before.get(right).first());
+            Span gap = new Span(
+                    /* first= */ before.get(right - 1).last(),
+                    /* last= */ before.get(right).first());
             while (next < tables.size()
                     && !isBelow(gap.first(), tables.get(next).first())) {
                 next++;

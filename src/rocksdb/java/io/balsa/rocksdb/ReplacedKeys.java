@@ -54,7 +54,7 @@ final class ReplacedKeys {
     /** The mark of a removal names its key, so it counts even if the engine has never had that key. */
     private static boolean replaces(RocksDB database, Entry entry) throws RocksDBException {
         return entry.value() == Engine.DELETED
-                ? !Arrays.equals(entry.key(), Engine.UNUSED_KEY)
+                ? !Arrays.equals(entry.key(), Engine.unusedKey())
                 : database.get(entry.key(), NO_VALUE) != RocksDB.NOT_FOUND;
     }
 

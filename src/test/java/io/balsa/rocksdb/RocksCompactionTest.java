@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +69,8 @@ final class RocksCompactionTest {
 
     /** Each key and value ends with random bytes, which stay as they are in a compressed table. */
     private static byte[] key(int number) {
-        return ("%05d".formatted(number) + text(Pairs.noise(new Random(number), 40))).getBytes(ISO_8859_1);
+        return (String.format(Locale.ROOT, "%05d", number) + text(Pairs.noise(new Random(number), 40)))
+                .getBytes(ISO_8859_1);
     }
 
     private static byte[] value(int number, int version) {
@@ -90,7 +92,8 @@ final class RocksCompactionTest {
     /** Adds a small new key to each table, as new events of many entities do. */
     private void addEverywhere() throws IOException {
         write(IntStream.range(0, KEYS / 50)
-                .mapToObj(number -> new Entry("%05d+".formatted(50 * number).getBytes(ISO_8859_1), new byte[1]))
+                .mapToObj(number -> new Entry(
+                        String.format(Locale.ROOT, "%05d+", 50 * number).getBytes(ISO_8859_1), new byte[1]))
                 .toList());
     }
 
@@ -127,7 +130,7 @@ final class RocksCompactionTest {
     private long purge() throws IOException {
         Set<String> before = new HashSet<>(disk.list(CHECKPOINT));
         complete(engine.compaction());
-        write(List.of(new Entry(Engine.UNUSED_KEY, Engine.DELETED)));
+        write(List.of(new Entry(Engine.unusedKey(), Engine.DELETED)));
         checkpoint();
         long bytes = 0;
         for (String name : disk.list(CHECKPOINT)) {

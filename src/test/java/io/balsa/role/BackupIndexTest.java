@@ -8,6 +8,7 @@ import io.balsa.protocol.AppendEntries;
 import io.balsa.protocol.Local;
 import io.balsa.protocol.Target;
 import io.balsa.protocol.reply.AdminReply;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A backup begins like a linearizable read. One with deleted data needs no state machine. */
 final class BackupIndexTest {
-    private final ServerHarness server = new ServerHarness(3);
+    private final ServerHarness server = new ServerHarness(3, Map.of("raft.snapshot.restores-whole-state", "on"));
     private final TestProbe<AdminReply> operator = server.kit().createTestProbe();
     private Optional<Boolean> withDeletedData = Optional.of(true);
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,7 @@ final class FoundDamageTest {
     }
 
     private boolean hasSnapshotOfAll(NodeId id) {
-        return newest(id, ".snapshot").startsWith("snapshot/%020d".formatted(cluster.lastIndex(id)));
+        return newest(id, ".snapshot").startsWith(String.format(Locale.ROOT, "snapshot/%020d", cluster.lastIndex(id)));
     }
 
     private String newest(NodeId id, String suffix) {

@@ -83,7 +83,7 @@ public abstract class EngineContract {
         older.close();
         assertThat(isDone || compaction.attempt() == Engine.Progress.DONE).isTrue();
         engine.write(
-                List.of(new StoreView.Entry(Engine.UNUSED_KEY, Engine.DELETED)).iterator());
+                List.of(new StoreView.Entry(Engine.unusedKey(), Engine.DELETED)).iterator());
         engine.checkpoint("store/checkpoint");
 
         assertThat(List.of(filesWith(key), filesWith(value)))

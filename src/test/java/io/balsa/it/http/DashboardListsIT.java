@@ -249,11 +249,11 @@ final class DashboardListsIT {
 
     private static void writeEntities(String id) throws Exception {
         Waiting.await(
-                "the journal has version 2",
+                "the journal has version 3",
                 () -> nodes.get(1, "/api/v1/status", AS_ADMIN)
                         .json()
                         .findValuesAsText("played")
-                        .contains("2"));
+                        .contains("3"));
         submit(new Append(
                 0,
                 IntStream.rangeClosed(1, 51)
