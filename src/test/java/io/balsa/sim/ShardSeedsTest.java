@@ -92,7 +92,7 @@ final class ShardSeedsTest {
         new Run(seed, 4, new ShardSet("accounts", 3, 3), SMALL_FILES).cutAllPower();
     }
 
-    /** Each replica purges its files and the redo log several times a second. */
+    /** Each replica of a shard purges its files and the redo log several times a second. */
     @ParameterizedTest
     @MethodSource("seeds")
     void purgingShardsLoseNothingWhenAllPowerFails(long seed) {
@@ -102,7 +102,9 @@ final class ShardSeedsTest {
                 .forEach(node -> node.purgeWithin(Duration.ofMillis(200L << (seed % 3)), SMALL_FILES, false));
         run.cutAllPower();
         assertThat(run.cluster.nodes())
-                .allMatch(node -> node.folder(SimEnvironment.GROUP).exists("purged"));
+                .flatMap(node -> node.storedShards().stream().map(node::folder).toList())
+                .hasSizeGreaterThanOrEqualTo(9)
+                .allMatch(folder -> folder.exists("purged"));
     }
 
     @Test
