@@ -111,13 +111,13 @@ final class ImportRun {
         String copied = join(client.read(new ReadCopied(id)))
                 .flatMap(Copied::digest)
                 .orElseThrow(() -> new IllegalStateException("its copy was discarded meanwhile: run the import again"));
-        Observation copy = new Observation(withOffsets);
+        EntityObservation copy = new EntityObservation(withOffsets);
         EntityCopy.readBack(client, snapshots, id, copy);
         if (!withOffsets && !copy.digest().equals(copied)) {
             requireUnchanged(id, copied);
             return;
         }
-        Observation original = new Observation(withOffsets);
+        EntityObservation original = new EntityObservation(withOffsets);
         witness.read(id, other.tagging(original));
         Optional<String> difference = copy.firstDifference(original);
         if (difference.isPresent()) {

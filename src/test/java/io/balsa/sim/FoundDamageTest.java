@@ -29,6 +29,7 @@ final class FoundDamageTest {
     private Cluster cluster;
     private NodeId leader;
     private NodeId follower;
+    private boolean vouches = true;
 
     @BeforeEach
     void aSnapshotOfAllEntries() {
@@ -36,6 +37,8 @@ final class FoundDamageTest {
                 1 << 20, 1, 1 << 20, 20, 0, 1, 1, 1024, 4, Duration.ofSeconds(1), Long.MAX_VALUE);
         ClusterEnvironment environment = ClusterEnvironment.of(1, Tuning.LOOSE.withSnapshots(limits));
         environment.stores(_ -> new Settings.Store(false, 1 << 20, 1 << 11, 0, 2, CHECK, Duration.ofMinutes(1)), 1024);
+        environment.replicas(_ ->
+                new Settings.Replica(0, Duration.ZERO, false, new Settings.Purging(Duration.ZERO, false, vouches)));
         cluster = Cluster.in(environment, List.of(S1, S2, S3), List.of()).boot();
         leader = cluster.awaitLeader();
         follower = leader.equals(S1) ? S2 : S1;
@@ -70,6 +73,19 @@ final class FoundDamageTest {
         assertThat(newest(id, ".snapshot")).isGreaterThan(damaged);
         cluster.crash(id).restart(id).awaitLeader();
         cluster.submit("after").settle();
+    }
+
+    @Test
+    void aSnapshotThatNothingChecksReplacesNoDamagedSegment() {
+        vouches = false;
+        aSnapshotOfAllEntries();
+        cluster.submit("uncovered").settle();
+        String snapshot = newest(leader, ".snapshot");
+
+        cluster.server(leader).receive(new Local.SnapshotDamaged("a flipped bit", true));
+        cluster.runFor(Duration.ofSeconds(2));
+
+        assertThat(newest(leader, ".snapshot")).isEqualTo(snapshot);
     }
 
     @Test

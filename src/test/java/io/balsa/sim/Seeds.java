@@ -37,7 +37,7 @@ final class Seeds {
 
     /** Runs seeds with programs that use locks, keys that expire, and watches. */
     static void runWithLocks() {
-        EventCounts total = run(FaultProfile.LOCKS, 1, 1, 6);
+        EventCounts total = run(FaultProfile.LOCKS, 1, 1, 7);
         assertThat(total.get("grants")).isPositive();
     }
 

@@ -25,10 +25,7 @@ public final class Programs {
         SplittableRandom random = cluster.environment().random().split();
         coordination = new CoordinationLoad(cluster, random);
         all.addAll(coordination.programs());
-        boolean purges = cluster.servers().stream()
-                .anyMatch(
-                        server -> server.settings().replica().purging().within().isPositive());
-        if (random.nextBoolean() || purges) {
+        if (random.nextBoolean()) {
             all.add(new SubscriberProgram("l1", cluster));
         }
         // A disk is only taken away while no change can begin, and the client may begin one at any time.

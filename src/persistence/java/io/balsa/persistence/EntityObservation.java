@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What recoveries and queries get of an entity, with a hash for each subject, so that a difference has a name. */
-final class Observation implements OtherJournal.Parts {
+final class EntityObservation implements OtherJournal.Parts {
     private final boolean withOffsets;
     private final EntityDigest all = new EntityDigest();
     private final EntityDigest events = new EntityDigest();
@@ -17,7 +17,7 @@ final class Observation implements OtherJournal.Parts {
     private final EntityDigest offsets = new EntityDigest();
     private long highest;
 
-    Observation(boolean withOffsets) {
+    EntityObservation(boolean withOffsets) {
         this.withOffsets = withOffsets;
     }
 
@@ -69,7 +69,7 @@ final class Observation implements OtherJournal.Parts {
     }
 
     /** Ends the other hashes of both sides, and names the first subject in which they differ. */
-    Optional<String> firstDifference(Observation other) {
+    Optional<String> firstDifference(EntityObservation other) {
         return differing("events", events, other.events)
                 .or(() -> Optional.of("sequence numbers").filter(_ -> highest != other.highest))
                 .or(() -> differing("snapshots", snapshots, other.snapshots))
